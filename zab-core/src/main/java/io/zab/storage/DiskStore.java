@@ -456,7 +456,6 @@ public final class DiskStore implements Store {
                 failure = new IOException("The store is closed");
                 housekeeping.requireNotFailed();
                 flush();
-                housekeeping.finish();
                 spares.freeAll();
                 housekeeping.finish();
                 meta.prove(log.durable());

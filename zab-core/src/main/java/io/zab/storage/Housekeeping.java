@@ -2,7 +2,6 @@ package io.zab.storage;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,9 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private final Background background;
-    private final ReentrantLock running = new ReentrantLock();
+
+    /** Held while a step runs. */
+    private final Object running = new Object();
 
     /** A step stays here until it has ended. Guarded by this object, as is {@link #started}. */
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
@@ -60,21 +61,20 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private boolean runNext() throws IOException {
-        running.lock();
-        try {
+        synchronized (running) {
             Step step = first();
             if (step == null || cancelled) {
                 return false;
             }
-            step.run();
+            try {
+                step.run();
+            } catch (IOException | RuntimeException | Error e) {
+                failure = e;
+                cancelled = true;
+                throw e;
+            }
             removeFirst();
             return true;
-        } catch (IOException | RuntimeException | Error e) {
-            failure = e;
-            cancelled = true;
-            throw e;
-        } finally {
-            running.unlock();
         }
     }
 
@@ -120,11 +120,8 @@ final class Housekeeping implements AutoCloseable {
     @Override
     public void close() {
         cancel();
-        running.lock();
-        try {
+        synchronized (running) {
             clear();
-        } finally {
-            running.unlock();
         }
         background.close();
     }

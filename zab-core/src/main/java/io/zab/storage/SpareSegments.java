@@ -2,8 +2,7 @@ package io.zab.storage;
 
 import io.zab.Zxid;
 import java.io.IOException;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -40,8 +39,8 @@ final class SpareSegments implements AutoCloseable {
     private final AtomicLong syncs;
     private final SpareDemand demand = new SpareDemand();
 
-    /** The salts of the spares that {@code meta} does not name. */
-    private final Queue<Long> waiting = new ConcurrentLinkedQueue<>();
+    /** The salts of the spares that {@code meta} does not name. The log thread reads it only if no step is queued. */
+    private final ArrayDeque<Long> waiting = new ArrayDeque<>();
 
     /** The spare that {@code meta} names, until the log takes it. */
     private final AtomicReference<@Nullable Spare> ready = new AtomicReference<>();
@@ -209,9 +208,9 @@ final class SpareSegments implements AutoCloseable {
         housekeeping.add(() -> commitWithNextSpare(meta.current().withSegment(name.start(), name.start())));
     }
 
-    /** Queues the deletion of all spares, except those that queued steps are about to keep. */
+    /** Queues the deletion of all spares, including those that queued steps are about to keep. */
     void freeAll() throws IOException {
-        if (!waiting.isEmpty() || ready.get() != null) {
+        if (!housekeeping.isIdle() || !waiting.isEmpty() || ready.get() != null) {
             housekeeping.add(this::deleteAll);
         }
     }

@@ -33,11 +33,11 @@ class PlanTest {
 
     @Test
     void listingAllDecisionsReproducesTheRun() {
-        Simulation whole = run(Plan.of(5));
+        Simulation whole = run(Plan.of(6));
         Set<String> all = whole.decisions().stream().map(Decision::id).collect(Collectors.toCollection(TreeSet::new));
         assertThat(all).hasSizeGreaterThan(5);
 
-        Plan named = Plan.of(5).reduced(Plan.of(5).reduction().only(all));
+        Plan named = Plan.of(6).reduced(Plan.of(6).reduction().only(all));
         assertThat(run(named).traceHash()).isEqualTo(whole.traceHash());
     }
 
