@@ -61,6 +61,7 @@ final class Quarantine {
         int number = newest > 0 && belongsInFolder(disk, newest, names) ? newest : newest + 1;
         disk.mark(number == 1 ? StorageMark.SET_ASIDE : StorageMark.QUARANTINED_AGAIN);
         makeFolders(disk, path(number));
+        syncSourceFolders(disk);
         for (String name : names) {
             if (disk.exists(path(number) + "/" + name)) {
                 continue; // an empty file left by a crash while the new directory was being created
@@ -86,6 +87,18 @@ final class Quarantine {
         if (newest > 0) {
             disk.syncDirectory(FOLDER);
             syncNames(disk, newest);
+        }
+    }
+
+    /**
+     * A killed process may have renamed a file without syncing its folder. If that file moved on, a power loss could
+     * bring it back under its first name.
+     */
+    private static void syncSourceFolders(Disk disk) throws IOException {
+        for (String folder : FOLDERS) {
+            if (disk.exists(folder)) {
+                disk.syncDirectory(folder);
+            }
         }
     }
 

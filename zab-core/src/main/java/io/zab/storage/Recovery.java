@@ -217,7 +217,7 @@ final class Recovery {
             }
         }
         for (String name : disk.list(SegmentName.FOLDER)) {
-            if (SegmentName.parse(name) != null) {
+            if (SegmentName.parse(name) != null || SegmentName.parseSpare(name) != SegmentName.NO_SALT) {
                 try (DiskFile file = disk.open(SegmentName.FOLDER + "/" + name, false)) {
                     if (file.size() > 0) {
                         return "there is a log";

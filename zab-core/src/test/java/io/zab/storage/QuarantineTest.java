@@ -111,6 +111,46 @@ class QuarantineTest {
         crashEverywhere(disk.afterPowerLoss(new Random(1)), "condemned, and empty");
     }
 
+    @Test
+    void quarantineKeepsASpareThatHoldsRecordsWithTheOtherFiles() throws IOException {
+        CrashingDisk disk = new CrashingDisk();
+        new RecyclingLog(disk).start().withSpares(1).writeSmall();
+        disk.flip("identity", 40, 1);
+        crashEverywhere(disk.afterKill(), "records in a spare");
+    }
+
+    /** A power loss may undo the rename, so either name of the segment is correct. */
+    @Test
+    void quarantineMovesASegmentOnceIfItsRenameWasNotSynced() throws IOException {
+        CrashingDisk corrupt = new CrashingDisk();
+        RecyclingLog log = new RecyclingLog(corrupt).start().withSpares(1);
+        log.writeSmall();
+        String spare = log.readySpare();
+        log.step();
+        assertThat(corrupt.exists(spare)).isFalse();
+        List<String> names = List.of("quarantine/1/" + spare, "quarantine/1/" + log.newestSegment());
+        corrupt.flip("identity", 40, 1);
+        Random random = new Random(1);
+        for (int operation = 1; ; operation++) {
+            CrashingDisk disk = corrupt.afterKill();
+            disk.crashAt(operation);
+            try {
+                reopen(disk, SEGMENT_BYTES);
+                assertThat(operation).isGreaterThan(15);
+                return;
+            } catch (CrashingDisk.PowerLoss crash) {
+                for (int variant = 0; variant < VARIANTS; variant++) {
+                    CrashingDisk after = disk.afterPowerLoss(random);
+                    checkRecovers(after, Map.of(), "crash at " + operation);
+                    assertThat(names)
+                            .filteredOn(after::exists)
+                            .as("crash at %s", operation)
+                            .hasSize(1);
+                }
+            }
+        }
+    }
+
     private static void crashEverywhere(CrashingDisk corrupt, String where) throws IOException {
         Map<String, byte[]> before = Quarantined.files(corrupt);
         before.values().removeIf(bytes -> bytes.length == 0); // empty files hold nothing to lose
