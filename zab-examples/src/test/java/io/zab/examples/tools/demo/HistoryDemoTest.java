@@ -6,6 +6,7 @@ import io.zab.testkit.history.Verdict;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +36,17 @@ class HistoryDemoTest {
         assertThat(output()).contains("SIGSTOP", "stale reads=0, verdict LINEARIZABLE", "SIGKILL");
     }
 
-    /** Shows that the check can fail, by using local reads. */
+    /** Shows that the check can fail. A local read is stale only if it wins a race, so a run may contain none. */
     @Test
-    void detectsStaleLocalReads(@TempDir Path directory) throws Exception {
-        HistorySummary summary = run(directory, new HistoryDemo.Plan(3, 1, Duration.ofSeconds(1), 0, true));
+    void detectsStaleLocalReads(@TempDir Path parent) throws Exception {
+        Path directory;
+        HistorySummary summary;
+        int runs = 0;
+        do {
+            output.reset();
+            directory = Files.createDirectory(parent.resolve("run-" + ++runs));
+            summary = run(directory, new HistoryDemo.Plan(3, 1, Duration.ofSeconds(1), 0, true));
+        } while (summary.staleReads() == 0 && runs < 4);
 
         assertThat(summary.report().verdict()).as(output()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(summary.staleReads()).isPositive();
