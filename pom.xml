@@ -75,14 +75,11 @@
 
     <!-- Test tiers: the default build skips tests tagged "integration" or "long". Each tag has a profile. -->
     <excludedGroups>integration,long</excludedGroups>
-    <!-- The default tier ends before the optimizing JIT compiler pays off. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- The default tier ends before the optimizing JIT compiler or a concurrent collector pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
 
-    <!-- Test classes run in two JVMs at once. -->
-    <test.forks>2</test.forks>
-
-    <!-- The format check is skipped together with the tests, so that a first build does not download the formatter. -->
-    <skipTests>false</skipTests>
+    <!-- The number of JVMs that run a module's test classes. Two modules build at once; see .mvn/maven.config. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencyManagement>
@@ -517,6 +514,7 @@
         <executions>
           <execution>
             <id>sources</id>
+            <phase>verify</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -550,17 +548,11 @@
 
   <profiles>
     <!--
-      Error Prone, NullAway and the format check. Active unless -Dquick is given, which is for local iteration only.
+      The format check, Error Prone on all code and NullAway on the main code: mvn -Plint clean verify.
+      This Error Prone version does not run on JDK 27, and newer versions do not run on JDK 17.
     -->
     <profile>
-      <id>checks</id>
-      <activation>
-        <!-- This Error Prone version does not run on JDK 27, and newer versions do not run on JDK 17. -->
-        <jdk>[17,27)</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>lint</id>
       <properties>
         <!--
           Enables Error Prone's errors and the warnings that indicate real bugs in concurrent code, all as errors.
@@ -603,6 +595,14 @@
                     </compilerArgs>
                   </configuration>
                 </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${errorprone.common} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
               </executions>
             </plugin>
           </plugins>
@@ -619,38 +619,10 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
-      </build>
-    </profile>
-
-    <!-- Runs Error Prone on the tests too: mvn -Plint clean verify. It needs the profile "checks". -->
-    <profile>
-      <id>lint</id>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.common} -Xep:NullAway:OFF</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 
@@ -662,13 +634,14 @@
       </properties>
     </profile>
 
-    <!-- The long tier: mvn -Plong test. With -Dzab.long.size=ci it runs fewer seeds and mutants. -->
+    <!-- The long tier: mvn -T1 -Plong test. With -Dzab.long.size=ci it runs fewer seeds and mutants. -->
     <profile>
       <id>long</id>
       <properties>
         <groups>long</groups>
         <excludedGroups/>
         <test.jit/>
+        <test.forks>2</test.forks>
       </properties>
     </profile>
 
