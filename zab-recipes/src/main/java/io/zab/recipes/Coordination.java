@@ -9,7 +9,7 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.internal.Engine;
-import io.zab.recipes.internal.NodeDriver;
+import io.zab.recipes.internal.RecipeMount;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
@@ -60,9 +60,9 @@ public final class Coordination {
     private final Mount<?, ?, ?> mount;
 
     private Coordination(CoordinationOptions options) {
-        NodeDriver driver = new NodeDriver(options);
-        this.engine = driver.engine();
-        this.mount = driver.mount();
+        RecipeMount recipes = new RecipeMount(options);
+        this.engine = recipes.engine();
+        this.mount = recipes.mount();
     }
 
     /** Creates the recipes for one node, with the default options. */

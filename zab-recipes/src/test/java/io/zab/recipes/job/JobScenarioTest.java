@@ -174,7 +174,7 @@ class JobScenarioTest {
         useUpMemoryBudget();
 
         job.deploy(1, TEN_SECONDS, DEFAULTS);
-        cluster.zab(1).job("new", TEN_SECONDS, DEFAULTS).launchWith(job.launcher(1));
+        cluster.zab(1).job("new", TEN_SECONDS, DEFAULTS).launchWith(job.starter(1));
 
         assertThat(job.status().nodes()).containsExactly(PeerId.of(1));
         assertThat(cluster.await(cluster.zab(1).jobControl("new").status())).isEmpty();
@@ -371,7 +371,7 @@ class JobScenarioTest {
     void tenThousandJobsThatAreDueTogetherRunOnceEachAndAtMost256AtATime() {
         job.returnsAtOnce = false;
         for (int number = 0; number < 10_000; number++) {
-            cluster.zab(2).job("job-" + number, TEN_SECONDS, DEFAULTS).launchWith(job.launcher(2));
+            cluster.zab(2).job("job-" + number, TEN_SECONDS, DEFAULTS).launchWith(job.starter(2));
         }
         job.advanceTo(11);
         assertThat(job.starts).hasSize(256);

@@ -1,8 +1,8 @@
 package io.zab.recipes.job;
 
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.job.Launcher;
 import io.zab.recipes.internal.job.RunnerClient;
+import io.zab.recipes.internal.job.TaskStarter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,11 +28,11 @@ final class ScriptedJob {
     }
 
     RunnerClient deploy(int node, Schedule schedule, JobOptions options) {
-        return cluster.zab(node).job(NAME, schedule, options).launchWith(launcher(node));
+        return cluster.zab(node).job(NAME, schedule, options).launchWith(starter(node));
     }
 
-    Launcher launcher(int node) {
-        return new Launcher() {
+    TaskStarter starter(int node) {
+        return new TaskStarter() {
             @Override
             public void launch(JobRun run, Consumer<Throwable> onEnd) {
                 starts.add(new Start(node, cluster.time(), run, onEnd));

@@ -1,8 +1,8 @@
 package io.zab.recipes.sim;
 
 import io.zab.recipes.internal.job.JobRow;
-import io.zab.recipes.internal.job.Launcher;
 import io.zab.recipes.internal.job.RunnerClient;
+import io.zab.recipes.internal.job.TaskStarter;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;
@@ -109,7 +109,7 @@ final class JobWorkload implements RecipeWorkload {
     }
 
     /** Tasks take a random time, and ignore every other interrupt. With a maximum run time, a few never return. */
-    private final class Tasks implements Launcher {
+    private final class Tasks implements TaskStarter {
         private final SimNode node;
         private Runnable end;
 

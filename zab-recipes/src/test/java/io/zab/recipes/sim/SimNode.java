@@ -29,7 +29,7 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.zip.CRC32;
 
-/** The recipes of one simulated process. It does for an {@link Engine} what {@code NodeDriver} does on a real node. */
+/** The recipes of one simulated process. It does for an {@link Engine} what {@code RecipeMount} does on a real node. */
 final class SimNode implements ProcessClient, RecipeHost {
     /** Hashing the snapshot costs more than all the rest of a run, so only every so many zxids get a full digest. */
     private static final int DIGEST_EVERY = 16;

@@ -62,7 +62,7 @@ public final class RecipeClient {
         this.scheduler = new Scheduler(host);
     }
 
-    // ---- Called by the driver, which need not hold the monitor
+    // ---- Called by the host, which need not hold the monitor
 
     public synchronized void start(RecipeHost.Settings started) {
         settings = started;

@@ -39,15 +39,15 @@ public final class JobHandle extends ControlHandle implements Job {
     }
 
     /** Like {@link #run}, without threads. */
-    public RunnerClient launchWith(Launcher launcher) {
+    public RunnerClient launchWith(TaskStarter starter) {
         try {
-            occurrences.after(client.host().wallMillis(), Started.NONE);
+            occurrences.after(client.host().wallMillis(), StartedOccurrences.NONE);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     "The schedule " + Checks.quote(description) + " of " + JobState.named(name) + " is invalid: " + e,
                     e);
         }
-        RunnerClient runner = new RunnerClient(jobs, name, description, occurrences, options, launcher);
+        RunnerClient runner = new RunnerClient(jobs, name, description, occurrences, options, starter);
         client.runLocked(() -> jobs.add(runner));
         return runner;
     }

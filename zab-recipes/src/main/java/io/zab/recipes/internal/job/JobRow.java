@@ -10,7 +10,8 @@ import java.util.List;
  * @param revision the zxid of the last change to its agenda or its runs
  * @param schedules the descriptions of its latest schedules, ordered by their first use, newest first
  */
-public record JobRow(long revision, List<String> schedules, Agenda agenda, Started started, Run current, Past past) {
+public record JobRow(
+        long revision, List<String> schedules, Agenda agenda, StartedOccurrences started, Run current, Past past) {
     /** Stands for a time that is absent. It is later than every real time. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -18,7 +19,7 @@ public record JobRow(long revision, List<String> schedules, Agenda agenda, Start
     static final long TIME_MAX = 253_402_300_799_999L;
 
     static final JobRow NEW =
-            new JobRow(0, List.of(), new Agenda("", NEVER, false, false), Started.NONE, Run.NONE, Past.NONE);
+            new JobRow(0, List.of(), new Agenda("", NEVER, false, false), StartedOccurrences.NONE, Run.NONE, Past.NONE);
 
     /**
      * What is to start next.

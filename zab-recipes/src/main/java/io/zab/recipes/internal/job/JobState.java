@@ -250,7 +250,7 @@ public final class JobState extends RecipeState<JobCommand> {
             return false;
         }
         JobRow.Agenda agenda = job.agenda();
-        Started started = job.started();
+        StartedOccurrences started = job.started();
         JobRow.Run last = job.past().run();
         JobRow.Run run = switch (start.cause()) {
             case SCHEDULE -> {

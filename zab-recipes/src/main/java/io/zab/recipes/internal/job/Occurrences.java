@@ -31,7 +31,7 @@ final class Occurrences {
     }
 
     Decision decide(JobRow job, long now) {
-        Started started = job.started();
+        StartedOccurrences started = job.started();
         long first = job.agenda().next();
         if (!description.equals(job.agenda().schedule())) {
             // A new schedule has missed nothing, unless the old one was overdue.
@@ -56,7 +56,7 @@ final class Occurrences {
     }
 
     /** Bisects for the latest time after which enough occurrences are due, and returns the first of those. */
-    private long oldestToCatchUp(long first, long now, Started started) {
+    private long oldestToCatchUp(long first, long now, StartedOccurrences started) {
         long enough = first;
         long tooFew = now;
         while (tooFew - enough > 1) {
@@ -70,7 +70,7 @@ final class Occurrences {
         return after(enough, started);
     }
 
-    private boolean hasEnoughDue(long after, long now, Started started) {
+    private boolean hasEnoughDue(long after, long now, StartedOccurrences started) {
         long time = after;
         for (int count = 0; count < options.catchUp() && time <= now; count++) {
             time = after(time, started);
@@ -79,9 +79,9 @@ final class Occurrences {
     }
 
     /** Returns the first later occurrence that may still start. */
-    long after(long time, Started started) {
+    long after(long time, StartedOccurrences started) {
         long next = ask(time);
-        for (Started.Span span = started.covering(next); span != null; span = started.covering(next)) {
+        for (StartedOccurrences.Span span = started.covering(next); span != null; span = started.covering(next)) {
             next = ask(span.to());
         }
         return next;

@@ -53,7 +53,7 @@ public final class RunnerClient extends Claim {
     private final String schedule;
     private final Occurrences occurrences;
     private final JobOptions options;
-    private final Launcher launcher;
+    private final TaskStarter starter;
     private final SharedResult<Void> stopped;
     private Step step = Step.NONE;
     private Scheduler.@Nullable Alarm alarm;
@@ -80,14 +80,14 @@ public final class RunnerClient extends Claim {
     private boolean left;
 
     RunnerClient(
-            Jobs jobs, String name, String schedule, Occurrences occurrences, JobOptions options, Launcher launcher) {
+            Jobs jobs, String name, String schedule, Occurrences occurrences, JobOptions options, TaskStarter starter) {
         super(jobs.client);
         this.jobs = jobs;
         this.name = name;
         this.schedule = schedule;
         this.occurrences = occurrences;
         this.options = options;
-        this.launcher = launcher;
+        this.starter = starter;
         this.stopped = new SharedResult<>(client);
     }
 
@@ -167,7 +167,7 @@ public final class RunnerClient extends Claim {
         }
         // A snapshot may have skipped from before the revocation to after the run's end.
         if (active != null && (active.token() != run.token() || jobs.state.isRevoked(run.token()))) {
-            takeFromTask(active, "it was released by force");
+            revokeRun(active, "it was released by force");
         }
         if (step == Step.JOINING) {
             endStep(0);
@@ -188,7 +188,7 @@ public final class RunnerClient extends Claim {
         stopping |= client.isClosed();
         if (active != null) {
             active.hold().lose();
-            launcher.interrupt();
+            starter.interrupt();
         }
         if (!stopping && !(failure instanceof SessionLostException)) {
             jobs.warnOfDelay(name, failure);
@@ -298,7 +298,7 @@ public final class RunnerClient extends Claim {
             endStep(0);
         } else if (planned && decision.next() < agenda.next() && steady < replanNotBefore) {
             // Two nodes with different times would otherwise correct each other without a pause.
-            jobs.clock.doubt();
+            jobs.clock.remeasureSoon();
             endStep(replanNotBefore - steady);
         } else {
             replanNotBefore = steady + SLOW_RETRY_NANOS;
@@ -328,17 +328,17 @@ public final class RunnerClient extends Claim {
             runDeadline = client.scheduler().now() + limit.toNanos();
             hold.expireAt(runDeadline);
             runAlarm = client.scheduler()
-                    .at(runDeadline, () -> takeFromTask(run, "it reached its maximum run time of " + limit));
+                    .at(runDeadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
         });
         if (jobs.state.isRevoked(row.token())) {
             hold.lose();
         }
         client.beginManagedTask();
-        launcher.launch(run, thrown -> onTaskEnd(run, thrown));
+        starter.launch(run, thrown -> onTaskEnd(run, thrown));
     }
 
     /** Invalidates the active run, and ends it when its task returns or a second later. */
-    private void takeFromTask(ActiveRun run, String because) {
+    private void revokeRun(ActiveRun run, String because) {
         if (runTaken) {
             return;
         }
@@ -351,7 +351,7 @@ public final class RunnerClient extends Claim {
             abandoned++;
             end(run, "");
         });
-        launcher.interrupt();
+        starter.interrupt();
     }
 
     private void cancelRunAlarm() {
@@ -440,7 +440,7 @@ public final class RunnerClient extends Claim {
                 overdue = true;
                 stopAlarm = client.scheduler().after(GIVE_UP_NANOS, this::giveUpWaiting);
                 if (active != null) {
-                    launcher.interrupt();
+                    starter.interrupt();
                 }
                 advance();
             });

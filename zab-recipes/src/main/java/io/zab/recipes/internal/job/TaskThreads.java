@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each run a new thread, so that an idle job has none and an interrupt cannot reach a later run. */
-final class TaskThreads implements Launcher {
+final class TaskThreads implements TaskStarter {
     private final String threadName;
     private final JobTask task;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();

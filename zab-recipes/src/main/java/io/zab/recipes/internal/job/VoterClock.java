@@ -112,7 +112,7 @@ final class VoterClock {
     }
 
     /** Measures again soon, because another node seems to have a different time. */
-    void doubt() {
+    void remeasureSoon() {
         repeatAfter = Math.min(repeatAfter, REPEAT_MIN_MILLIS);
     }
 
@@ -165,7 +165,7 @@ final class VoterClock {
             Sample last = lastSamples.get(client.state().proposer());
             long expected = steadyMillis() + (last == null ? offset : last.offset);
             if (Math.abs(bounded(report.time()) - expected) > JUMP_MILLIS) {
-                doubt();
+                remeasureSoon();
             }
         }
     }

@@ -61,7 +61,7 @@ class JobStateTest {
     @Test
     void fewSpansCoverEveryOccurrenceInAnyOrder() {
         Random random = new Random(1);
-        Started started = Started.NONE;
+        StartedOccurrences started = StartedOccurrences.NONE;
         List<Long> occurrences = new ArrayList<>();
         for (int step = 1; step <= 500; step++) {
             long occurrence = random.nextInt(3) * 1_000_000_000L + random.nextInt(step * 100);
@@ -71,13 +71,13 @@ class JobStateTest {
             }
             assertThat(occurrences.stream().map(started::covering)).doesNotContainNull();
         }
-        assertThat(started.spans()).hasSize(Started.SPANS_MAX);
+        assertThat(started.spans()).hasSize(StartedOccurrences.SPANS_MAX);
     }
 
     @Test
     void gapBetweenTwoFutureSpansStaysOpen() {
         long minute = 60_000;
-        Started started = Started.NONE.with(540 * minute).with(600 * minute);
+        StartedOccurrences started = StartedOccurrences.NONE.with(540 * minute).with(600 * minute);
         for (long time = 61 * minute; time < 700 * minute; time += minute) {
             boolean ranEarly = time == 540 * minute || time == 600 * minute;
             assertThat(started.covering(time) != null)

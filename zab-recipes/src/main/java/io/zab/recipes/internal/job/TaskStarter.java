@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Executes the runs of one runner. An abandoned run may still be executing when the next begins. A real node uses
  * threads, and the simulator uses events.
  */
-public interface Launcher {
+public interface TaskStarter {
     /**
      * Begins a run and returns at once. The caller holds the client's monitor.
      *

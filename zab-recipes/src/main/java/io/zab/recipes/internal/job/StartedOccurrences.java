@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One high-water mark would do for that. But after the clocks had been a year ahead, it would silence the job for a
  * year. The spans keep the gap that such a jump leaves.
  */
-public record Started(List<Span> spans) {
-    static final Started NONE = new Started(List.of());
+public record StartedOccurrences(List<Span> spans) {
+    static final StartedOccurrences NONE = new StartedOccurrences(List.of());
     static final int SPANS_MAX = 8;
 
     /** Both ends are included. */
@@ -39,7 +39,7 @@ public record Started(List<Span> spans) {
     }
 
     /** Adds an occurrence that no span covers. */
-    Started with(long occurrence) {
+    StartedOccurrences with(long occurrence) {
         List<Span> all = new ArrayList<>(spans);
         all.add(new Span(occurrence, occurrence));
         all.sort(Comparator.comparingLong(Span::from));
@@ -57,7 +57,7 @@ public record Started(List<Span> spans) {
             Span merged = all.remove(closed + 1);
             all.set(closed, new Span(all.get(closed).from, merged.to));
         }
-        return new Started(List.copyOf(all));
+        return new StartedOccurrences(List.copyOf(all));
     }
 
     /** A clock that is corrected is most likely to land in a gap that is long compared with its distance from now. */

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
  * anyway.
  */
-public final class NodeDriver implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
+public final class RecipeMount implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int MOUNT_ID = 256;
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
@@ -81,7 +81,7 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
     private volatile long appliedZxid;
     private volatile boolean stopped;
 
-    public NodeDriver(CoordinationOptions options) {
+    public RecipeMount(CoordinationOptions options) {
         this.options = options;
         this.callbacks = new CallbackPool(options.executor().orElse(null));
         this.engine = new Engine(this);

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** The link between the recipes and their node, in states that a healthy cluster reaches only rarely. */
 @Timeout(120)
-class NodeDriverTest {
-    private final NodeDriver driver = new NodeDriver(CoordinationOptions.defaults());
+class RecipeMountTest {
+    private final RecipeMount recipes = new RecipeMount(CoordinationOptions.defaults());
 
     /** A leader that has just heard from peers 2 and 3, of which only peer 2 follows it. */
     private static final class FakeHost implements MountHost {
@@ -103,7 +103,7 @@ class NodeDriverTest {
 
     @AfterEach
     void close() {
-        driver.onClosed();
+        recipes.onClosed();
     }
 
     /**
@@ -112,18 +112,18 @@ class NodeDriverTest {
      */
     @Test
     void peerThatIsConnectedButDoesNotFollowIsUnreachable() {
-        driver.onStart(new FakeHost());
-        assertThat(driver.isReachable(2)).isTrue();
-        assertThat(driver.isReachable(3)).isFalse();
+        recipes.onStart(new FakeHost());
+        assertThat(recipes.isReachable(2)).isTrue();
+        assertThat(recipes.isReachable(3)).isFalse();
     }
 
     /** The protocol thread delivers a result if its deadline passes while the apply thread still has it in a batch. */
     @Test
     void protocolThreadDeliversAResultWithoutWaitingForTheMonitor() throws Exception {
         FakeHost host = new FakeHost();
-        driver.onStart(host);
-        CompletableFuture<Long> read = driver.engine().counter("c").get();
-        synchronized (driver.engine().client()) {
+        recipes.onStart(host);
+        CompletableFuture<Long> read = recipes.engine().counter("c").get();
+        synchronized (recipes.engine().client()) {
             CompletableFuture.runAsync(() -> host.barrier.complete(Zxid.NONE), task -> new Thread(task).start())
                     .get(30, TimeUnit.SECONDS);
         }
@@ -134,7 +134,7 @@ class NodeDriverTest {
     @Tag("long")
     void holdOfANodeWhoseRecipesFailedIsFreedWhileTheNodeRuns() throws Exception {
         try (TestCluster<Engine> cluster = TestCluster.start(3, builder -> {
-            NodeDriver own = new NodeDriver(CoordinationOptions.defaults());
+            RecipeMount own = new RecipeMount(CoordinationOptions.defaults());
             builder.mount(own.mount());
             return own.engine();
         })) {
