@@ -56,16 +56,16 @@ final class BootstrapGuard {
                     + " new cluster, start its voters once without joinOnly()";
         }
         if (context.settings.level() > 1
-                && context.protocolNanos < settings.startWait().toNanos()) {
+                && context.protocolNanos < settings.bootstrapWait().toNanos()) {
             return "this node is empty, and gives the members of an existing cluster "
-                    + settings.startWait().toMillis() + " ms to connect before it creates a new one";
+                    + settings.bootstrapWait().toMillis() + " ms to connect before it creates a new one";
         }
         return null;
     }
 
     private static String describe(ForeignNode node) {
         return "this node is empty, and peer " + node.peer() + " of an existing cluster with the same name and the id "
-                + node.formation()
+                + node.clusterId()
                 + " has connected to it, so it creates no new cluster. To join that cluster, list its"
                 + " voters in peers(...). If it is another cluster, remove this node's address from its peer list, or"
                 + " give the two clusters different names. Then restart this node";

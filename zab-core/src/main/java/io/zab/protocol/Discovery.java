@@ -262,7 +262,7 @@ final class Discovery {
     private void learnCommits() {
         for (Acked each : notRejected()) {
             for (Place known : each.ack.commits()) {
-                context.rollbackTracker.recordCommit(each.session.formation, known);
+                context.rollbackTracker.recordCommit(each.session.clusterId, known);
                 if (adoption == null && context.history.holds(known) && context.history.learnCommit(known.zxid())) {
                     context.effects.mark(Mark.COMMIT_LEARNED_IN_DISCOVERY);
                 }
@@ -290,8 +290,8 @@ final class Discovery {
         }
         Acked better = peerWithNewerHistory();
         if (better == null) {
-            Transition next = commitCheck.check(context.formation(), context.history.range(), acked);
-            if (next.stays() && !commitCheck.isMissing(context.formation(), context.history.range())) {
+            Transition next = commitCheck.check(context.clusterId(), context.history.range(), acked);
+            if (next.stays() && !commitCheck.isMissing(context.clusterId(), context.history.range())) {
                 rejectIncompatible();
             }
             return next;
@@ -301,8 +301,8 @@ final class Discovery {
             return Transition.look(
                     context, Reason.FOLLOWER_AHEAD, "peer " + better.peer() + " has a newer history but disconnected");
         }
-        if (commitCheck.forbidsAdoption(source.formation, better.ack.range())) {
-            return commitCheck.check(source.formation, better.ack.range(), acked);
+        if (commitCheck.forbidsAdoption(source.clusterId, better.ack.range())) {
+            return commitCheck.check(source.clusterId, better.ack.range(), acked);
         }
         adoption = new Adoption(context, source, better.ack.range(), epoch);
         return Transition.STAY;
@@ -313,7 +313,7 @@ final class Discovery {
      * wait for other peers.
      */
     private Transition checkAdopted(Adoption current) {
-        if (!commitCheck.forbidsAdoption(current.source.formation, current.range)) {
+        if (!commitCheck.forbidsAdoption(current.source.clusterId, current.range)) {
             return Transition.STAY;
         }
         Acked best = peerWithNewerHistory();
@@ -321,14 +321,14 @@ final class Discovery {
             return Transition.look(
                     context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " joined with a newer history");
         }
-        return commitCheck.stepDown(current.source.formation, current.range, acked);
+        return commitCheck.stepDown(current.source.clusterId, current.range, acked);
     }
 
     boolean isComplete() {
         return adoption == null
                 && isEpochAccepted()
                 && peerWithNewerHistory() == null
-                && !commitCheck.isMissing(context.formation(), context.history.range());
+                && !commitCheck.isMissing(context.clusterId(), context.history.range());
     }
 
     /** Whether a quorum including this peer has accepted the epoch and the local log has no pending writes. */
@@ -397,10 +397,10 @@ final class Discovery {
             context.election.suspend(rejected.firstEntry().getValue(), commitCheck.respondedPeers(acked));
         }
         Acked better = peerWithNewerHistory();
-        FormationId formation = better == null ? context.formation() : better.session.formation;
+        FormationId clusterId = better == null ? context.clusterId() : better.session.clusterId;
         HistoryRange best = better == null ? context.history.range() : better.ack.range();
-        if (adoption == null && isEpochAccepted() && commitCheck.isMissing(formation, best)) {
-            return commitCheck.stepDown(formation, best, acked); // The awaited peer did not join in time.
+        if (adoption == null && isEpochAccepted() && commitCheck.isMissing(clusterId, best)) {
+            return commitCheck.stepDown(clusterId, best, acked); // The awaited peer did not join in time.
         }
         context.effects.mark(Mark.DISCOVERY_TIMED_OUT);
         return Transition.look(context, Reason.DISCOVERY_TIMEOUT, describeWait());

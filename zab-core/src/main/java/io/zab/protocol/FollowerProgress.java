@@ -32,7 +32,7 @@ final class FollowerProgress {
 
     final Zxid reportedEnd;
     /** The cluster identity in the follower's log, or null if it has none. */
-    final @Nullable FormationId formation;
+    final @Nullable FormationId clusterId;
     /** Whether the follower's directory replaces a quarantined one. */
     final boolean replacesCorrupt;
 
@@ -87,7 +87,7 @@ final class FollowerProgress {
             boolean dialOnly,
             Promise promise,
             Zxid reportedEnd,
-            @Nullable FormationId formation,
+            @Nullable FormationId clusterId,
             boolean replacesCorrupt,
             long now,
             long credit) {
@@ -97,7 +97,7 @@ final class FollowerProgress {
         this.dialOnly = dialOnly;
         this.promise = promise;
         this.reportedEnd = reportedEnd;
-        this.formation = formation;
+        this.clusterId = clusterId;
         this.replacesCorrupt = replacesCorrupt;
         this.lastHeard = now;
         this.credit = credit;

@@ -39,7 +39,7 @@ final class Followers {
                 false,
                 context.promise(),
                 context.history.durable(),
-                context.formation(),
+                context.clusterId(),
                 context.replacesCorrupt,
                 context.protocolNanos,
                 context.settings.limits().forwardCreditBytes());
@@ -157,7 +157,7 @@ final class Followers {
      */
     void endForeign() {
         for (FollowerProgress session : copy()) {
-            String foreign = session == own ? null : foreignClusterReason(session.peer, session.formation);
+            String foreign = session == own ? null : foreignClusterReason(session.peer, session.clusterId);
             if (foreign != null) {
                 end(session, Message.Rejection.FOREIGN_HISTORY, foreign);
             }
@@ -166,7 +166,7 @@ final class Followers {
 
     @Nullable
     String foreignClusterReason(PeerId peer, @Nullable FormationId theirs) {
-        FormationId mine = context.formation();
+        FormationId mine = context.clusterId();
         return mine == null || theirs == null || mine.equals(theirs)
                 ? null
                 : "peer " + peer + " has the cluster id " + theirs + ", but this cluster has " + mine

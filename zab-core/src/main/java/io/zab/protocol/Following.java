@@ -95,7 +95,7 @@ final class Following extends PeerRole {
                         session,
                         context.promise(),
                         context.history.durable(),
-                        context.expectedFormation(),
+                        context.expectedClusterId(),
                         context.replacesCorrupt));
     }
 
@@ -233,7 +233,7 @@ final class Following extends PeerRole {
                         epoch,
                         context.history.range(),
                         context.history.committedPlace(),
-                        context.rollbackTracker.reportedCommit(context.formation()),
+                        context.rollbackTracker.reportedCommit(context.clusterId()),
                         context.rollbackTracker.all()));
         // Record this after building AckEpoch, so that the leader's own offer is not reported back to it (rule B9).
         Links.Link link = context.links.to(leader);
@@ -302,7 +302,7 @@ final class Following extends PeerRole {
         // Until the sync plan is complete, this zxid may identify a different record in the local log (rule B10).
         boolean inStep = receiver != null && receiver.isSynchronised();
         context.rollbackTracker.recordCommit(
-                context.formation(), inStep ? context.history.placeOf(commit) : new Place(commit, 0));
+                context.clusterId(), inStep ? context.history.placeOf(commit) : new Place(commit, 0));
         boolean holdsEpochRecord = inStep && context.history.last().epoch() == epoch;
         if (holdsEpochRecord) {
             context.history.learnCommit(commit);

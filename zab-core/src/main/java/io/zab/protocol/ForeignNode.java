@@ -16,6 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record ForeignNode(
         PeerId peer,
         StorageId storage,
-        FormationId formation,
+        FormationId clusterId,
         SortedSet<PeerId> listed,
         @Nullable ClusterClaim claim) {}

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param joinOnly whether an empty peer takes no part in a bootstrap
  * @param pinned the only cluster identity that this peer may have, or null; it implies {@code joinOnly}
- * @param startWait how long the members of an existing cluster need to connect to a peer that has just started
+ * @param bootstrapWait how long the members of an existing cluster need to connect to a peer that has just started
  */
-public record IdentitySettings(boolean joinOnly, @Nullable FormationId pinned, Duration startWait) {
+public record IdentitySettings(boolean joinOnly, @Nullable FormationId pinned, Duration bootstrapWait) {
     /** A peer that bootstraps at once. */
     public static final IdentitySettings NONE = new IdentitySettings(false, null, Duration.ZERO);
 }

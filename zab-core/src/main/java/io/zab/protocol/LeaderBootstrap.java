@@ -117,11 +117,11 @@ final class LeaderBootstrap {
         if (earlier != null) {
             context.effects.mark(Mark.BOOTSTRAP_RESUMED);
         }
-        FormationId formation = earlier != null
+        FormationId clusterId = earlier != null
                 ? earlier.formation()
                 : new FormationId(new UUID(context.random.nextLong(), context.random.nextLong()));
         TreeMap<PeerId, StorageId> voters = new TreeMap<>();
         followers.all().forEach(session -> voters.put(session.peer, session.storage));
-        return new Configuration(formation, voters, context.settings.payloadBytesMax());
+        return new Configuration(clusterId, voters, context.settings.payloadBytesMax());
     }
 }

@@ -34,37 +34,37 @@ final class LeaderCommitCheck {
     }
 
     /** Whether that history lacks a record that is known to be committed in that cluster. */
-    boolean isMissing(@Nullable FormationId formation, HistoryRange history) {
-        return missingCommit(formation, history) != null;
+    boolean isMissing(@Nullable FormationId clusterId, HistoryRange history) {
+        return missingCommit(clusterId, history) != null;
     }
 
     /** The latest reported commit or the local commit point, if that history lacks it; otherwise null. */
-    private @Nullable Place missingCommit(@Nullable FormationId formation, HistoryRange history) {
+    private @Nullable Place missingCommit(@Nullable FormationId clusterId, HistoryRange history) {
         Place own = context.history.committedPlace();
-        return Stream.of(context.rollbackTracker.reportedCommit(formation), own)
+        return Stream.of(context.rollbackTracker.reportedCommit(clusterId), own)
                 .filter(history::lacks)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Whether adopting that history would truncate the local log although it lacks a committed record. */
-    boolean forbidsAdoption(@Nullable FormationId formation, HistoryRange better) {
-        return better.lacks(context.history.lastPlace()) && isMissing(formation, better);
+    boolean forbidsAdoption(@Nullable FormationId clusterId, HistoryRange better) {
+        return better.lacks(context.history.lastPlace()) && isMissing(clusterId, better);
     }
 
     /** Steps down if the newest history lacks a committed record, unless a connected peer may still supply it. */
-    Transition check(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
-        Place missing = missingCommit(formation, best);
+    Transition check(@Nullable FormationId clusterId, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
+        Place missing = missingCommit(clusterId, best);
         return missing == null
                         || context.links.listening().stream()
                                 .anyMatch(each -> shouldWaitFor(each, missing, best, acked))
                 ? Transition.STAY
-                : stepDown(formation, best, acked);
+                : stepDown(clusterId, best, acked);
     }
 
     /** Steps down because of the missing record, without waiting for other peers. */
-    Transition stepDown(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
-        Place missing = Objects.requireNonNull(missingCommit(formation, best));
+    Transition stepDown(@Nullable FormationId clusterId, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
+        Place missing = Objects.requireNonNull(missingCommit(clusterId, best));
         String reason = describe(missing, best, acked);
         // Connected peers that are not awaited would not have changed the result either.
         TreeSet<PeerId> unhelpful = respondedPeers(acked);

@@ -111,15 +111,15 @@ final class PeerContext {
     }
 
     @Nullable
-    FormationId formation() {
+    FormationId clusterId() {
         Configuration newest = membership().newest();
         return newest == null ? null : newest.formation();
     }
 
     /** The cluster identity in the log, or else the pinned one. A leader of any other cluster rejects this peer. */
     @Nullable
-    FormationId expectedFormation() {
-        FormationId own = formation();
+    FormationId expectedClusterId() {
+        FormationId own = clusterId();
         return own == null ? settings.identity().pinned() : own;
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     record (rule A1)
  * @param voter whether it is a voting member according to its own log (rule B5)
  * @param bootstrapped whether the cluster is bootstrapped, that is, the log holds a seal
- * @param formation the cluster identity in the log, or null
+ * @param clusterId the cluster identity in the log, or null
  * @param requests the number of unfinished application requests
  * @param reads the number of unfinished application reads
  * @param peers the other peers that an active configuration lists, or the other listed peers before bootstrap
@@ -46,7 +46,7 @@ public record PeerStatus(
         boolean ready,
         boolean voter,
         boolean bootstrapped,
-        @Nullable FormationId formation,
+        @Nullable FormationId clusterId,
         int requests,
         int reads,
         List<Other> peers,
@@ -69,7 +69,7 @@ public record PeerStatus(
                 ready,
                 bootstrapped ? context.isVoter() : context.settings.listens(),
                 bootstrapped,
-                context.formation(),
+                context.clusterId(),
                 context.submissions.unsettled(),
                 context.barriers.unanswered(),
                 others(context.membership().ids(), context, role),
@@ -112,7 +112,7 @@ public record PeerStatus(
                 false,
                 voter,
                 bootstrapped,
-                formation,
+                clusterId,
                 requests,
                 reads,
                 peers,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * is a quorum by itself, so no election can do that. A peer of a larger cluster ignores foreign nodes.
  */
 final class SoleVoterGuard {
-    /** How long after its start a single peer at level 1 may give way, however long the start wait is. */
+    /** How long after its start a single peer at level 1 may give way, however long the bootstrap wait is. */
     private static final long HASTY_NANOS_MAX = 3_000_000_000L;
 
     private final PeerContext context;
@@ -35,17 +35,17 @@ final class SoleVoterGuard {
 
     /** Returns whether this peer gives way to the node now. */
     boolean onForeignNode(ForeignNode node, boolean serving) {
-        if (conflict != null || !isSoleVoter() || node.formation().equals(context.formation())) {
+        if (conflict != null || !isSoleVoter() || node.clusterId().equals(context.clusterId())) {
             return false;
         }
         if (isHastyBootstrap(node)) {
             conflict = "this node created a new, empty cluster just before peer " + node.peer()
-                    + " of an existing cluster with the same name and the id " + node.formation()
+                    + " of an existing cluster with the same name and the id " + node.clusterId()
                     + " connected to it. Stop this node and delete its data directory. To join that cluster, start it"
                     + " with that cluster's settings. Otherwise give it another cluster name";
         } else if (givesWay(claim(serving), node)) {
             conflict = "peer " + node.peer() + " runs another cluster with the same name: its cluster id is "
-                    + node.formation() + ", and this node's is " + context.formation()
+                    + node.clusterId() + ", and this node's is " + context.clusterId()
                     + ". Only one of them may serve. This happens when a backup is restored on more than one node."
                     + " Decide which has the data to keep. If it is this node, stop the other cluster and restart this node."
                     + " Otherwise stop this node, move its data directory aside, start it again and add it with a voter change";
@@ -57,7 +57,7 @@ final class SoleVoterGuard {
     private boolean isHastyBootstrap(ForeignNode node) {
         ClusterClaim theirs = node.claim();
         long window = Math.min(
-                HASTY_NANOS_MAX, context.settings.identity().startWait().toNanos());
+                HASTY_NANOS_MAX, context.settings.identity().bootstrapWait().toNanos());
         return startedEmpty
                 && context.settings.level() == 1
                 && context.protocolNanos < window
@@ -105,7 +105,7 @@ final class SoleVoterGuard {
         if (conflict != null) {
             return conflict;
         }
-        long wait = context.settings.identity().startWait().toNanos();
+        long wait = context.settings.identity().bootstrapWait().toNanos();
         if (!isSoleVoter()) {
             return null;
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * made while it was empty. Confined to the protocol thread, except where noted.
  */
 final class ClusterIdWatch {
-    private record Linked(long link, FormationId formation) {}
+    private record Linked(long link, FormationId clusterId) {}
 
     private final NodeLog log;
 
@@ -47,9 +47,9 @@ final class ClusterIdWatch {
     }
 
     void onLinkUp(long link, Hello hello) {
-        FormationId formation = hello.formation();
-        if (formation != null) {
-            unchecked.put(hello.peer(), new Linked(link, formation));
+        FormationId clusterId = hello.formation();
+        if (clusterId != null) {
+            unchecked.put(hello.peer(), new Linked(link, clusterId));
         }
     }
 
@@ -59,7 +59,7 @@ final class ClusterIdWatch {
 
     void update(Peer peer, PeerStatus status, Endpoint endpoint) {
         claim = peer.claim();
-        FormationId own = status.formation();
+        FormationId own = status.clusterId();
         if (own == null || !status.bootstrapped()) {
             return;
         }
@@ -69,7 +69,7 @@ final class ClusterIdWatch {
             log.info("clusterId=" + own);
         }
         unchecked.forEach((other, linked) -> {
-            if (!linked.formation().equals(own)) {
+            if (!linked.clusterId().equals(own)) {
                 endpoint.disconnect(other, linked.link(), "the two peers have different cluster ids");
             }
         });

@@ -27,7 +27,7 @@ final class LinkInputs implements LinkListener {
     private final MountEvents mountEvents;
     private final VoterCandidates candidates;
     private final ObserverIdCheck id;
-    private final ClusterIdWatch clusterId;
+    private final ClusterIdWatch clusterIdWatch;
     private final ChangeRelay relay;
     private final NodeLog log;
     /** The linked peers that do not listen. */
@@ -39,12 +39,12 @@ final class LinkInputs implements LinkListener {
             MountEvents mountEvents,
             VoterCandidates candidates,
             ObserverIdCheck id,
-            ClusterIdWatch clusterId,
+            ClusterIdWatch clusterIdWatch,
             ChangeRelay relay,
             NodeLog log) {
         this.candidates = candidates;
         this.id = id;
-        this.clusterId = clusterId;
+        this.clusterIdWatch = clusterIdWatch;
         this.relay = relay;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
@@ -67,7 +67,7 @@ final class LinkInputs implements LinkListener {
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
         rounds.deliver(peer -> {
-            clusterId.onLinkUp(link, hello);
+            clusterIdWatch.onLinkUp(link, hello);
             relay.onLinkUp(hello.peer(), link);
             peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters());
         });
@@ -130,7 +130,7 @@ final class LinkInputs implements LinkListener {
         @Override
         public void deliverTo(Peer peer) {
             candidates.forget(from);
-            clusterId.onLinkDown(from);
+            clusterIdWatch.onLinkDown(from);
             relay.onLinkDown(from);
             peer.linkDown(from, link, reason);
         }
@@ -150,22 +150,22 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {
-        FormationId formation = theirs.formation();
-        if (formation != null) {
+        FormationId clusterId = theirs.formation();
+        if (clusterId != null) {
             ForeignNode node =
-                    new ForeignNode(theirs.peer(), theirs.opening().storage(), formation, theirs.voters(), claim);
+                    new ForeignNode(theirs.peer(), theirs.opening().storage(), clusterId, theirs.voters(), claim);
             rounds.deliver(peer -> peer.foreignNode(node));
         }
     }
 
     @Override
     public @Nullable ClusterClaim claim() {
-        return clusterId.claim();
+        return clusterIdWatch.claim();
     }
 
     @Override
     public boolean confirmsCallers() {
-        return clusterId.isUndecided();
+        return clusterIdWatch.isUndecided();
     }
 
     @Override

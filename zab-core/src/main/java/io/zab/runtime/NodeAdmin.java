@@ -54,7 +54,7 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public @Nullable String clusterId() {
         PeerStatus status = board.peer();
-        return status.bootstrapped() ? String.valueOf(status.formation()) : null;
+        return status.bootstrapped() ? String.valueOf(status.clusterId()) : null;
     }
 
     @Override

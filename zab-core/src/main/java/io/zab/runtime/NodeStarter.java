@@ -84,7 +84,7 @@ public final class NodeStarter {
     private final InflightProposals inflight;
     private final MountGate mounts;
     private final MountEvents mountEvents;
-    private final ClusterIdWatch clusterId;
+    private final ClusterIdWatch clusterIdWatch;
     private final ChangeRelay relay;
     private final OpenReads reads = new OpenReads();
 
@@ -103,7 +103,7 @@ public final class NodeStarter {
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);
-        this.clusterId = new ClusterIdWatch(
+        this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
         this.relay = new ChangeRelay(new ChangeObstacles(mounts.candidates(), board.peerErrors()), log);
     }
@@ -168,7 +168,7 @@ public final class NodeStarter {
                                 mountEvents,
                                 mounts.candidates(),
                                 id,
-                                clusterId,
+                                clusterIdWatch,
                                 relay,
                                 log),
                         config.level());
@@ -305,7 +305,7 @@ public final class NodeStarter {
         MembershipLog membership = new MembershipLog(config, endpoint, log);
         Consumer<PeerStatus> onStatus = next -> {
             membership.update(board.peer(), next);
-            clusterId.update(peer, next, endpoint);
+            clusterIdWatch.update(peer, next, endpoint);
         };
         StatusPublisher status =
                 new StatusPublisher(peer, effects, board, disk, stalls, onStatus, callbacks, mountEvents, log);
@@ -332,14 +332,14 @@ public final class NodeStarter {
                 voters,
                 config.self(),
                 Opening.of(recovered, boot),
-                expectedFormation(),
+                expectedClusterId(),
                 config.payloadBytesMax(),
                 config.timeouts().heartbeat(),
                 config.timeouts().followerTimeout());
     }
 
-    private @Nullable FormationId expectedFormation() {
-        FormationId own = board.peer().formation();
+    private @Nullable FormationId expectedClusterId() {
+        FormationId own = board.peer().clusterId();
         return own == null ? config.identity().settings().pinned() : own;
     }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * @param epoch the accepted epoch, which every epoch of the new cluster exceeds
  */
-public record RestoredDirectory(String cluster, PeerId peer, FormationId formation, StorageId storage, long epoch) {
+public record RestoredDirectory(String cluster, PeerId peer, FormationId clusterId, StorageId storage, long epoch) {
     private static final String LOCK = "LOCK";
     private static final List<String> FOLDERS = List.of(SegmentName.FOLDER, Snapshots.FOLDER);
 
@@ -113,7 +113,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId formati
         SortedMap<PeerId, StorageId> voters = new TreeMap<>();
         voters.put(peer, storage);
         int payloadBytesMax = old.configurations().get(0).configuration().payloadBytesMax();
-        Configuration configuration = new Configuration(formation, voters, payloadBytesMax);
+        Configuration configuration = new Configuration(clusterId, voters, payloadBytesMax);
         return new SnapshotHeader(
                 old.zxid(),
                 EpochEnds.of(old.zxid(), old.ends().leadership()),

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.batch;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
@@ -105,7 +105,7 @@ class AnythingFromOutsideTest {
                 peer.notify(3, PeerState.LOOKING, "2:3", 3, null, 0),
                 new Message.LinkPing(HEARD),
                 new Message.Forgotten(Sighting.none(PeerId.of(2), OnePeer.storage(2)), "why"),
-                new Message.FollowerInfo(session, Promise.NONE, FORMATION),
+                new Message.FollowerInfo(session, Promise.NONE, CLUSTER_ID),
                 new Message.NewEpoch(session, epoch),
                 new Message.AckEpoch(session, epoch, range("1:5"), Place.NONE),
                 new Message.Pull(session, epoch, range("1:5"), Place.NONE),

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.batch;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -48,7 +48,7 @@ class HistorySenderTest {
 
     private void follower(HistoryRange range) {
         peer.linkUp(2)
-                .receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION))
+                .receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID))
                 .durable();
         peer.receive(2, new Message.AckEpoch(2, 2, range, Place.NONE));
     }

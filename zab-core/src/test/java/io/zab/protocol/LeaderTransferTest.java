@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -124,7 +124,7 @@ class LeaderTransferTest {
         transferTo(9);
         peer.linkDown(2);
         transferTo(2);
-        peer.linkUp(2, OnePeer.storage(22)).receive(2, new Message.FollowerInfo(2, promise(2, 3), FORMATION));
+        peer.linkUp(2, OnePeer.storage(22)).receive(2, new Message.FollowerInfo(2, promise(2, 3), CLUSTER_ID));
         transferTo(2);
         beat(10, 600, 0);
         transferTo(1);
@@ -231,7 +231,7 @@ class LeaderTransferTest {
 
     @Test
     void startsNewEpochForVoterWithHigherAcceptedEpoch() {
-        peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), FORMATION));
+        peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), CLUSTER_ID));
         assertThat(peer.sentTo(1, Message.HandOver.class)).containsExactly(handOver(1, 3, "2:0"));
         peer.round(1);
         assertThat(peer.role()).isEqualTo(Role.LEADING);
@@ -244,7 +244,7 @@ class LeaderTransferTest {
     @Test
     void selfTransferFallsBackToElectionWithoutFollowerQuorum() {
         peer.linkDown(1);
-        peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), FORMATION)).round(1);
+        peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), CLUSTER_ID)).round(1);
         assertThat(peer.reasons).containsExactly(Reason.HIGHER_EPOCH_PROMISED);
         assertThat(peer.sent(Message.HandOver.class)).isEmpty();
         assertThat(peer.role()).isEqualTo(Role.LOOKING);

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.batch;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
@@ -65,27 +65,27 @@ class LeadingTest {
         peer.linkUp(1).linkUp(2).peer.declareCandidate();
         peer.round(1);
         assertThat(peer.ops).isEmpty();
-        peer.receive(2, new Message.FollowerInfo(2, promise(7, 1), FORMATION));
+        peer.receive(2, new Message.FollowerInfo(2, promise(7, 1), CLUSTER_ID));
         assertThat(peer.ops).containsExactly(new StoreOp.SavePromise(promise(8, 3)));
     }
 
     @Test
     void offersEpochOnlyOnceOwnAcceptanceIsDurable() {
         peer.linkUp(1).linkUp(2).peer.declareCandidate();
-        peer.round(1).receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION));
+        peer.round(1).receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID));
         assertThat(peer.sent(Message.NewEpoch.class)).isEmpty();
         peer.durable();
         assertThat(peer.sentTo(2, Message.NewEpoch.class)).containsExactly(new Message.NewEpoch(2, 2));
-        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, FORMATION));
+        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, CLUSTER_ID));
         assertThat(peer.sentTo(1, Message.NewEpoch.class)).containsExactly(new Message.NewEpoch(1, 2));
     }
 
     @Test
     void learnerNeitherRaisesEpochNorCompletesQuorum() {
         peer.linkUp(1, OnePeer.storage(11)).peer.declareCandidate();
-        peer.round(1).receive(1, new Message.FollowerInfo(1, promise(9, 2), FORMATION));
+        peer.round(1).receive(1, new Message.FollowerInfo(1, promise(9, 2), CLUSTER_ID));
         assertThat(peer.ops).isEmpty();
-        peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION));
+        peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID));
         assertThat(peer.ops).containsExactly(new StoreOp.SavePromise(promise(2, 3)));
     }
 
@@ -128,8 +128,8 @@ class LeadingTest {
     void neverAdoptsFromLearner() {
         peer.linkUp(1, OnePeer.storage(11)).linkUp(2).peer.declareCandidate();
         peer.round(1);
-        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, FORMATION));
-        peer.receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION)).durable();
+        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, CLUSTER_ID));
+        peer.receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID)).durable();
         peer.receive(1, ackEpoch(1, 2, "1:9"));
         peer.receive(2, ackEpoch(2, 2, "1:5"));
         assertThat(peer.sent(Message.Pull.class)).isEmpty();
@@ -236,8 +236,8 @@ class LeadingTest {
     void servesLearnerButDoesNotCountItsAcks() {
         peer.linkUp(1, OnePeer.storage(11)).linkUp(2).peer.declareCandidate();
         peer.round(1);
-        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, FORMATION));
-        peer.receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION)).durable();
+        peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, CLUSTER_ID));
+        peer.receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID)).durable();
         peer.receive(1, ackEpoch(1, 2)).receive(2, ackEpoch(2, 2, "1:5"));
         peer.receive(1, ack(1, 2, "2:0")).durable();
         assertThat(peer.peer.status().established())
@@ -260,7 +260,7 @@ class LeadingTest {
     @Test
     void rejectsFollowerWithConflictingHistory() {
         peer.established(range("1:5"), 1);
-        peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION));
+        peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID));
         peer.receive(2, new Message.AckEpoch(2, 2, range("1:9"), new Place(Zxid.of(1, 9), 0)));
         assertThat(peer.sentTo(2, Message.Reject.class))
                 .singleElement()
@@ -276,7 +276,7 @@ class LeadingTest {
         OnePeer unconfigured = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
         unconfigured.linkUp(1).linkUp(2).peer.declareCandidate();
         unconfigured.round(1);
-        unconfigured.receive(1, new Message.FollowerInfo(1, promise(1, 1), FORMATION));
+        unconfigured.receive(1, new Message.FollowerInfo(1, promise(1, 1), CLUSTER_ID));
         unconfigured
                 .receive(2, new Message.FollowerInfo(2, promise(1, 2), new FormationId(new UUID(6, 6))))
                 .durable();
@@ -341,7 +341,7 @@ class LeadingTest {
         long epoch = peer.peer.status().epoch();
         peer.receive(1, ackEpoch(1, epoch, "1:5")).durable();
         peer.receive(1, ack(1, epoch, "1:5"));
-        peer.linkUp(2, directory).receive(2, new Message.FollowerInfo(2, promise(epoch + 1, 2), FORMATION));
+        peer.linkUp(2, directory).receive(2, new Message.FollowerInfo(2, promise(epoch + 1, 2), CLUSTER_ID));
         boolean yields = peer.role() != Role.LEADING;
         if (yields) {
             assertThat(peer.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
@@ -359,7 +359,7 @@ class LeadingTest {
         peer.answer(log()).appliedUpTo("2:0", null).round(1); // Its registration record is appended but uncommitted.
         assertThat(peer.peer.status().last()).isEqualTo(Zxid.of(2, 1));
         peer.linkUp(2)
-                .receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION))
+                .receive(2, new Message.FollowerInfo(2, Promise.NONE, CLUSTER_ID))
                 .durable();
         peer.receive(2, ackEpoch(2, 2, "1:5")).receive(2, ack(2, 2, "2:0"));
         assertThat(peer.sentTo(2, Message.UpToDate.class)).singleElement().satisfies(upToDate -> {
@@ -521,7 +521,7 @@ class LeadingTest {
         assertThat(left.role()).isEqualTo(Role.LEADING);
         StoreOp.Append append = (StoreOp.Append) left.ops.get(left.ops.size() - 1);
         Configuration configuration = Configuration.decode(append.batch().firstPayload());
-        assertThat(configuration.formation()).isEqualTo(FORMATION);
+        assertThat(configuration.formation()).isEqualTo(CLUSTER_ID);
         assertThat(configuration.voters()).containsEntry(PeerId.of(3), OnePeer.storage(3));
     }
 
@@ -550,7 +550,7 @@ class LeadingTest {
                         null,
                         range("1:0"),
                         List.of(new ConfigurationEntry(
-                                Zxid.of(1, 0), new Configuration(FORMATION, bound, 1 << 20), null))));
+                                Zxid.of(1, 0), new Configuration(CLUSTER_ID, bound, 1 << 20), null))));
     }
 
     @Test

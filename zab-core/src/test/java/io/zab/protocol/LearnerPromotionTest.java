@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -49,7 +49,7 @@ class LearnerPromotionTest {
 
     private void comes(int peer, StorageId directory) {
         leader.linkUp(peer, directory)
-                .receive(peer, new Message.FollowerInfo(peer, Promise.NONE, FORMATION))
+                .receive(peer, new Message.FollowerInfo(peer, Promise.NONE, CLUSTER_ID))
                 .receive(peer, new Message.AckEpoch(peer, 2, range(), Place.NONE))
                 .round(1);
     }
@@ -119,7 +119,7 @@ class LearnerPromotionTest {
         leader.established(range("1:5"), 2);
         Sighting rolledBack = Sighting.none(PeerId.of(2), storage(2)).forgetful();
         leader.linkUp(3, storage(33))
-                .receive(3, new Message.FollowerInfo(3, Promise.NONE, FORMATION))
+                .receive(3, new Message.FollowerInfo(3, Promise.NONE, CLUSTER_ID))
                 .receive(3, new Message.AckEpoch(3, 2, range(), Place.NONE, Place.NONE, List.of(rolledBack)))
                 .round(1);
         acks(3, "2:0");
@@ -149,7 +149,7 @@ class LearnerPromotionTest {
         five.established(range("1:5"), 2, 3);
         for (int learner : new int[] {4, 5}) {
             five.linkUp(learner, storage(10 * learner))
-                    .receive(learner, new Message.FollowerInfo(learner, Promise.NONE, FORMATION))
+                    .receive(learner, new Message.FollowerInfo(learner, Promise.NONE, CLUSTER_ID))
                     .receive(learner, new Message.AckEpoch(learner, 2, range(), Place.NONE))
                     .receive(learner, new Message.Ack(learner, 2, Zxid.of(2, 0)));
         }
@@ -215,7 +215,7 @@ class LearnerPromotionTest {
                         List.of(
                                 old.configurations().get(0),
                                 new ConfigurationEntry(
-                                        Zxid.of(1, 4), new Configuration(FORMATION, voters, 1 << 20), null))));
+                                        Zxid.of(1, 4), new Configuration(CLUSTER_ID, voters, 1 << 20), null))));
         heir.established(range("1:5"), 2);
         Batch seal = ((StoreOp.Append) heir.ops.get(heir.ops.size() - 1)).batch();
         assertThat(seal.kind()).isEqualTo(RecordKind.SEAL);

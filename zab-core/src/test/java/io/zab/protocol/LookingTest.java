@@ -110,7 +110,7 @@ class LookingTest {
         TreeMap<PeerId, StorageId> voters =
                 new TreeMap<>(OnePeer.configuration(3).voters());
         voters.put(PeerId.of(2), OnePeer.storage(storageOf2));
-        return new ConfigurationEntry(zxid, new Configuration(OnePeer.FORMATION, voters, 1 << 20), sealedAt);
+        return new ConfigurationEntry(zxid, new Configuration(OnePeer.CLUSTER_ID, voters, 1 << 20), sealedAt);
     }
 
     /** Peer 1 of three. Its log registers directory 22 for peer 2, but it does not know whether that is committed. */

@@ -23,7 +23,7 @@ class MembershipTest {
         for (int i = 0; i < storages.length; i++) {
             voters.put(PeerId.of(i + 1), OnePeer.storage(storages[i]));
         }
-        return new Configuration(OnePeer.FORMATION, voters, 1 << 20);
+        return new Configuration(OnePeer.CLUSTER_ID, voters, 1 << 20);
     }
 
     private static ConfigurationEntry entry(String zxid, Configuration configuration, @Nullable String sealedAt) {

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -33,7 +33,7 @@ class ObserverCacheTest {
                 .answer(new ReadResult.Batches(
                         List.of(OnePeer.batch("0:0", "1:0"), OnePeer.batch("1:0", "1:1", "a", "b", "c", "d", "e"))))
                 .linkUp(OBSERVER)
-                .receive(OBSERVER, new Message.FollowerInfo(OBSERVER, Promise.NONE, FORMATION))
+                .receive(OBSERVER, new Message.FollowerInfo(OBSERVER, Promise.NONE, CLUSTER_ID))
                 .receive(OBSERVER, new Message.AckEpoch(OBSERVER, 2, range("1:5"), Place.NONE))
                 .receive(OBSERVER, new Message.Ack(OBSERVER, 2, Zxid.of(2, 0)));
         for (int sequence = 1; sequence <= 6; sequence++) {

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.batch;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -56,7 +56,7 @@ class ObserverLoadTest {
     }
 
     private void synchronise(int id, String last) {
-        leader.receive(id, new Message.FollowerInfo(id, Promise.NONE, FORMATION))
+        leader.receive(id, new Message.FollowerInfo(id, Promise.NONE, CLUSTER_ID))
                 .receive(id, new Message.AckEpoch(id, 2, range(last), Place.NONE))
                 .round(1);
     }

@@ -56,7 +56,7 @@ final class OnePeer implements Effects {
             Duration.ofMillis(25),
             Duration.ofSeconds(1),
             Duration.ofMillis(300));
-    static final FormationId FORMATION = new FormationId(new UUID(9, 9));
+    static final FormationId CLUSTER_ID = new FormationId(new UUID(9, 9));
 
     record Sent(int to, Message message) {}
 
@@ -133,7 +133,7 @@ final class OnePeer implements Effects {
         for (int i = 1; i <= size; i++) {
             bound.put(PeerId.of(i), storage(i));
         }
-        return new Configuration(FORMATION, bound, 1 << 20);
+        return new Configuration(CLUSTER_ID, bound, 1 << 20);
     }
 
     /** A directory of a cluster bootstrapped in epoch 1 (epoch record 1:0, seal 1:1), with these epoch ends. */
@@ -323,7 +323,7 @@ final class OnePeer implements Effects {
 
     /** The {@code FollowerInfo} of a follower in this cluster. */
     static Message.FollowerInfo info(long session, Promise promise, String last) {
-        return new Message.FollowerInfo(session, promise, Zxid.parse(last), FORMATION, false);
+        return new Message.FollowerInfo(session, promise, Zxid.parse(last), CLUSTER_ID, false);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.zab.protocol;
 
-import static io.zab.protocol.OnePeer.FORMATION;
+import static io.zab.protocol.OnePeer.CLUSTER_ID;
 import static io.zab.protocol.OnePeer.formed;
 import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
@@ -156,7 +156,7 @@ class ReadRoundsTest {
             readOf(1, 2);
         }
         peer.linkUp(4)
-                .receive(4, new Message.FollowerInfo(4, Promise.NONE, FORMATION))
+                .receive(4, new Message.FollowerInfo(4, Promise.NONE, CLUSTER_ID))
                 .durable();
         for (int id = 1; id <= 5; id++) {
             readOf(1, 2);
@@ -199,7 +199,7 @@ class ReadRoundsTest {
         peer.linkUp(1).linkUp(2).linkUp(4, OnePeer.storage(44)).peer.declareCandidate();
         peer.round(1);
         for (int id : new int[] {1, 2, 4}) {
-            peer.receive(id, new Message.FollowerInfo(id, Promise.NONE, FORMATION));
+            peer.receive(id, new Message.FollowerInfo(id, Promise.NONE, CLUSTER_ID));
         }
         peer.durable();
         for (int id : new int[] {1, 2, 4}) {

@@ -105,7 +105,7 @@ class SettingsCheckTest {
 
     private static ByteBuffer formedWith(int payloadBytesMax) {
         return new Configuration(
-                        OnePeer.FORMATION,
+                        OnePeer.CLUSTER_ID,
                         new TreeMap<>(OnePeer.configuration(3).voters()),
                         payloadBytesMax)
                 .encode();

@@ -64,7 +64,7 @@ class RestoreCrashTest {
             assertThat(found.range().last()).isEqualTo(ZXID);
             assertThat(found.configurations().get(0).configuration())
                     .isEqualTo(new Configuration(
-                            RESTORED.formation(), new TreeMap<>(Map.of(PEER, RESTORED.storage())), 1_000));
+                            RESTORED.clusterId(), new TreeMap<>(Map.of(PEER, RESTORED.storage())), 1_000));
             try (InputStream in = store.openSnapshot(ZXID)) {
                 assertThat(in.readAllBytes()).isEqualTo(state);
             }

@@ -30,7 +30,7 @@ class HelloTest {
     }
 
     private static Hello hello(
-            int peer, String cluster, SortedSet<PeerId> voters, @Nullable FormationId formation, int payloadBytesMax) {
+            int peer, String cluster, SortedSet<PeerId> voters, @Nullable FormationId clusterId, int payloadBytesMax) {
         Opening opening =
                 new Opening(new StorageId(new UUID(peer, 1)), new BootId(new UUID(peer, 2)), Promise.NONE, Zxid.NONE);
         return new Hello(
@@ -38,7 +38,7 @@ class HelloTest {
                 voters,
                 PeerId.of(peer),
                 opening,
-                formation,
+                clusterId,
                 payloadBytesMax,
                 Duration.ofMillis(50),
                 Duration.ofMillis(300));
@@ -59,7 +59,7 @@ class HelloTest {
     void linksTwoPeersOfOneCluster() {
         assertThat(Hello.whyNotLinked(usual(1), usual(2))).isNull();
         assertThat(Hello.whyNotLinked(usual(1), hello(2, "orders", ids(1, 2, 3), null, 1000)))
-                .as("a new directory has no formation yet")
+                .as("a new directory has no cluster id yet")
                 .isNull();
     }
 

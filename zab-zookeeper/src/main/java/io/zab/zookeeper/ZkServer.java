@@ -2,7 +2,7 @@ package io.zab.zookeeper;
 
 import io.zab.Mount;
 import io.zab.ZabException;
-import io.zab.zookeeper.internal.runtime.NodeDriver;
+import io.zab.zookeeper.internal.runtime.ZkMount;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -29,14 +29,14 @@ public final class ZkServer {
      */
     public static final int PAYLOAD_BYTES = 2 << 20;
 
-    private final NodeDriver driver;
+    private final ZkMount server;
     private final Mount<?, ?, ?> mount;
     private final OptionalLong importSourceZxid;
 
-    ZkServer(NodeDriver driver, OptionalLong importSourceZxid) {
+    ZkServer(ZkMount server, OptionalLong importSourceZxid) {
         this.importSourceZxid = importSourceZxid;
-        this.driver = driver;
-        this.mount = driver.mount();
+        this.server = server;
+        this.mount = server.mount();
     }
 
     /** Returns a builder with ZooKeeper's defaults, and without a port. */
@@ -56,12 +56,12 @@ public final class ZkServer {
 
     /** Returns the address without TLS, with its actual port. It is empty before the node starts, or if none is bound. */
     public Optional<InetSocketAddress> address() {
-        return driver.plainAddress();
+        return server.plainAddress();
     }
 
     /** Returns the address with TLS, like {@link #address}. */
     public Optional<InetSocketAddress> secureAddress() {
-        return driver.secureAddress();
+        return server.secureAddress();
     }
 
     /**
@@ -72,16 +72,16 @@ public final class ZkServer {
      * @throws IllegalStateException if no node has been started with this server
      */
     public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
-        driver.awaitReady(Objects.requireNonNull(timeout, "timeout"));
+        server.awaitReady(Objects.requireNonNull(timeout, "timeout"));
     }
 
     /** Returns the current counters. While the server is not running, only those of the replicated state are set. */
     public ZkStatus status() {
-        return driver.status();
+        return server.status();
     }
 
     /** Returns this node's connections, oldest first. */
     public List<ZkConnection> connections() {
-        return driver.connections();
+        return server.connections();
     }
 }

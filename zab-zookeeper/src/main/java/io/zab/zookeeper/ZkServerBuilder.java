@@ -4,9 +4,9 @@ import io.zab.StartException;
 import io.zab.zookeeper.internal.auth.Credentials;
 import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.migration.TreeFile;
+import io.zab.zookeeper.internal.runtime.ClientPorts;
 import io.zab.zookeeper.internal.runtime.FourLetterWords;
-import io.zab.zookeeper.internal.runtime.Listeners;
-import io.zab.zookeeper.internal.runtime.NodeDriver;
+import io.zab.zookeeper.internal.runtime.ZkMount;
 import io.zab.zookeeper.internal.session.Timing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -43,7 +43,7 @@ public final class ZkServerBuilder {
 
     private final long heap = Runtime.getRuntime().maxMemory();
     private @Nullable InetSocketAddress plain;
-    private Listeners.@Nullable Secure secure;
+    private ClientPorts.@Nullable Secure secure;
     private Duration sessionTimeoutMin = Duration.ofSeconds(4);
     private Duration sessionTimeoutMax = Duration.ofSeconds(40);
     private Duration reapInterval = Duration.ofMinutes(1);
@@ -75,7 +75,7 @@ public final class ZkServerBuilder {
      * @param context is called for each connection, so it can return renewed certificates. It must not block
      */
     public ZkServerBuilder bindSecure(String host, int port, Supplier<SSLContext> context, ClientAuth clientAuth) {
-        secure = new Listeners.Secure(
+        secure = new ClientPorts.Secure(
                 address(host, port),
                 Objects.requireNonNull(context, "context"),
                 Objects.requireNonNull(clientAuth, "clientAuth"));
@@ -202,7 +202,7 @@ public final class ZkServerBuilder {
         Credentials credentials = new Credentials(superDigest, saslUsers);
         Set<String> allowed = words;
         TreeFile tree = importFile == null ? null : verify(importFile);
-        NodeDriver driver = new NodeDriver(
+        ZkMount server = new ZkMount(
                 (peer, timeouts) -> new ServerSettings(
                         peer,
                         new Timing(
@@ -217,9 +217,9 @@ public final class ZkServerBuilder {
                         sessions,
                         credentials,
                         allowed),
-                new Listeners(plain, secure),
+                new ClientPorts(plain, secure),
                 tree);
-        return new ZkServer(driver, tree == null ? OptionalLong.empty() : OptionalLong.of(tree.sourceZxid()));
+        return new ZkServer(server, tree == null ? OptionalLong.empty() : OptionalLong.of(tree.sourceZxid()));
     }
 
     private TreeFile verify(Path file) {

@@ -18,7 +18,7 @@ final class Members {
             boolean alive,
             int pending,
             @Nullable Opening opening,
-            @Nullable FormationId formation,
+            @Nullable FormationId clusterId,
             boolean established) {}
 
     private record StepKey(int member, long input) {}
@@ -69,7 +69,7 @@ final class Members {
                 true,
                 member.log().pending(),
                 member.opening(),
-                status.formation(),
+                status.clusterId(),
                 status.role() == Role.LEADING && status.established());
     }
 

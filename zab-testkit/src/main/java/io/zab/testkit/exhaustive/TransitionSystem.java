@@ -221,9 +221,9 @@ final class TransitionSystem {
         Members.Facts other = facts(state, b);
         return one.alive()
                 && other.alive()
-                && (one.formation() == null
-                        || other.formation() == null
-                        || one.formation().equals(other.formation()));
+                && (one.clusterId() == null
+                        || other.clusterId() == null
+                        || one.clusterId().equals(other.clusterId()));
     }
 
     // ---- Transitions

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class DynamicTransportConformance extends TransportFixture {
     private static final int OBSERVER = 40_000;
 
-    private final FormationId formation = new FormationId(UUID.randomUUID());
+    private final FormationId clusterId = new FormationId(UUID.randomUUID());
 
     /**
      * Creates the transport for one peer. The suite closes it.
@@ -122,7 +122,7 @@ public abstract class DynamicTransportConformance extends TransportFixture {
 
     /** Opens a peer with a history. It is dial-only unless {@code listed} has its id. */
     private TestPeer openListing(int level, int id, int... listed) {
-        Hello base = hello(id, "test", formation, Duration.ofSeconds(20));
+        Hello base = hello(id, "test", clusterId, Duration.ofSeconds(20));
         Hello hello = new Hello(
                 base.cluster(),
                 SampleMessages.peers(listed),

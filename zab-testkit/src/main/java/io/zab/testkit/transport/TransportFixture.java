@@ -106,11 +106,11 @@ abstract class TransportFixture {
     }
 
     /** Returns a hello for one of three peers, with a new storage id and boot id. */
-    protected static Hello hello(int id, String cluster, @Nullable FormationId formation) {
-        return hello(id, cluster, formation, Duration.ofSeconds(1));
+    protected static Hello hello(int id, String cluster, @Nullable FormationId clusterId) {
+        return hello(id, cluster, clusterId, Duration.ofSeconds(1));
     }
 
-    static Hello hello(int id, String cluster, @Nullable FormationId formation, Duration followerTimeout) {
+    static Hello hello(int id, String cluster, @Nullable FormationId clusterId, Duration followerTimeout) {
         TreeSet<PeerId> voters = new TreeSet<>();
         for (int voter = 1; voter <= PEERS; voter++) {
             voters.add(PeerId.of(voter));
@@ -120,7 +120,7 @@ abstract class TransportFixture {
                 voters,
                 PeerId.of(id),
                 new Opening(new StorageId(UUID.randomUUID()), new BootId(UUID.randomUUID()), Promise.NONE, Zxid.NONE),
-                formation,
+                clusterId,
                 1 << 20,
                 HEARTBEAT,
                 followerTimeout);

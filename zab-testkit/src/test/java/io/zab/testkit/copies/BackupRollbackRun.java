@@ -198,13 +198,13 @@ final class BackupRollbackRun {
                 : new Place(
                         snapshot.zxid(),
                         snapshot.ends().leadershipOf(snapshot.zxid().epoch()));
-        return (formation(other) == null || Objects.equals(formation(one), formation(other)))
+        return (clusterId(other) == null || Objects.equals(clusterId(one), clusterId(other)))
                 && !other.range().last().isAfter(one.range().last())
                 && !(SyncPlan.between(one.range(), other.range(), List.of(known), Zxid.MAX_EPOCH)
                         instanceof SyncPlan.Impossible);
     }
 
-    private static @Nullable FormationId formation(Recovered one) {
+    private static @Nullable FormationId clusterId(Recovered one) {
         return one.configurations().isEmpty()
                 ? null
                 : one.configurations().get(0).configuration().formation();

@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class DynamicPeers {
     static final int OBSERVER = 40_000;
 
-    private static final FormationId FORMATION = new FormationId(Samples.uuid(1));
+    private static final FormationId CLUSTER_ID = new FormationId(Samples.uuid(1));
 
     private DynamicPeers() {}
 
@@ -28,7 +28,7 @@ final class DynamicPeers {
                 SampleMessages.peers(listed),
                 base.peer(),
                 base.opening(),
-                FORMATION,
+                CLUSTER_ID,
                 base.payloadBytesMax(),
                 base.heartbeat(),
                 base.followerTimeout());

@@ -39,7 +39,7 @@ class HelloFuzzTest implements FuzzTarget {
         Fuzzing.runMutations(this, 1, 3000);
     }
 
-    private static Hello hello(int peer, FormationId formation) {
+    private static Hello hello(int peer, FormationId clusterId) {
         Opening opening = new Opening(
                 new StorageId(Samples.uuid(3)),
                 new BootId(Samples.uuid(5)),
@@ -50,7 +50,7 @@ class HelloFuzzTest implements FuzzTarget {
                 Samples.peers(1, 2, 3),
                 PeerId.of(peer),
                 opening,
-                formation,
+                clusterId,
                 1 << 20,
                 Duration.ofMillis(50),
                 Duration.ofMillis(400));

@@ -13,7 +13,7 @@ import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.session.Timing;
-import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -137,9 +137,9 @@ final class LoneServer implements Host {
         return client;
     }
 
-    Step apply(byte[] record) {
+    AppliedCommand apply(byte[] record) {
         log.add(record);
-        Step step = machine.apply(
+        AppliedCommand applied = machine.apply(
                 record,
                 new Transaction(
                         Zxid.of(epoch(), log.size()),
@@ -147,8 +147,8 @@ final class LoneServer implements Host {
                         Instant.ofEpochMilli(wallMillis()),
                         ByteBuffer.wrap(record)));
         frontend.advance();
-        frontend.onStep(step);
-        return step;
+        frontend.onApplied(applied);
+        return applied;
     }
 
     /** Runs until the server has nothing left to do. */

@@ -4,11 +4,11 @@ import io.zab.Zxid;
 import io.zab.testkit.fuzz.FuzzTarget;
 import io.zab.testkit.fuzz.Fuzzing;
 import io.zab.zookeeper.internal.auth.Acl;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.CommandFormat;
 import io.zab.zookeeper.internal.state.ImportedNode;
 import io.zab.zookeeper.internal.state.PasswordHash;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.ZNode;
 import io.zab.zookeeper.internal.wire.JuteWriter;
 import java.io.ByteArrayOutputStream;
@@ -81,9 +81,9 @@ class RecordsFuzzTest implements FuzzTarget {
         for (ByteBuffer in = ByteBuffer.wrap(input); in.remaining() >= Character.BYTES; ) {
             byte[] record = new byte[Math.min(in.getChar(), in.remaining())];
             in.get(record);
-            Step step = server.apply(record);
-            step.reply().body().writeTo(new JuteWriter());
-            wellFormed &= step.command() != null;
+            AppliedCommand applied = server.apply(record);
+            applied.reply().body().writeTo(new JuteWriter());
+            wellFormed &= applied.command() != null;
         }
         StateChecks.checkSnapshot(server.machine.state());
         return wellFormed;

@@ -1,10 +1,10 @@
 package io.zab.zookeeper.sim;
 
 import io.zab.Transaction;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.Sessions;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import io.zab.zookeeper.internal.tree.Tree;
 import io.zab.zookeeper.internal.wire.Request;
@@ -47,11 +47,11 @@ final class LogChecks {
         if (transaction.zxid().value() <= before.zxid()) {
             return;
         }
-        Step step = machine.apply(record, transaction);
+        AppliedCommand applied = machine.apply(record, transaction);
         trees.put(state().zxid(), state().tree());
-        Command command = step.command();
+        Command command = applied.command();
         if (command instanceof Command.Write write) {
-            checkWrite(write, step);
+            checkWrite(write, applied);
             return;
         } else if (command instanceof Command.Claim claim) {
             long session = claim instanceof Command.Attach attach ? attach.session() : state().zxid();
@@ -78,11 +78,11 @@ final class LogChecks {
         }
     }
 
-    private void checkWrite(Command.Write write, Step step) {
+    private void checkWrite(Command.Write write, AppliedCommand applied) {
         if (write.request() instanceof Request.SetData set) {
             SimClient client = run.clientOf(write.session());
             if (ByteBuffer.wrap(set.data()).getInt() < client.connections) {
-                run.check(step.changes().isEmpty(), "OldWritesAreIgnored", "%s wrote after its move", client);
+                run.check(applied.changes().isEmpty(), "OldWritesAreIgnored", "%s wrote after its move", client);
                 run.count(Activity.IGNORED_WRITES);
             }
         }

@@ -7,7 +7,7 @@ import io.zab.zookeeper.internal.connection.Connection;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.session.Timing;
-import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import io.zab.zookeeper.internal.wire.JuteReader;
 import io.zab.zookeeper.internal.wire.JuteWriter;
@@ -128,11 +128,11 @@ final class ScriptedCluster {
         @Override
         public void control(byte[] command, Consumer<Outcome> done) {
             proposals.add(() -> {
-                Step step = machine.apply(
+                AppliedCommand applied = machine.apply(
                         command,
                         new Transaction(
                                 Zxid.of(epoch, ++records), PeerId.of(id), Instant.EPOCH, ByteBuffer.wrap(command)));
-                nodes.forEach(node -> node.inbox.add(() -> node.frontend.onStep(step)));
+                nodes.forEach(node -> node.inbox.add(() -> node.frontend.onApplied(applied)));
                 inbox.add(() -> done.accept(Outcome.APPLIED));
             });
         }

@@ -8,8 +8,8 @@ import io.zab.testkit.sim.ProcessHost;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.session.Host;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -97,8 +97,8 @@ final class SimNode implements ProcessClient, Host {
         byte[] record = new byte[payload.remaining() - Long.BYTES];
         payload.get(payload.position() + Long.BYTES, record);
         run.log.onApply(record, transaction);
-        Step step = machine.apply(record, transaction);
-        post(() -> frontend.onStep(step));
+        AppliedCommand applied = machine.apply(record, transaction);
+        post(() -> frontend.onApplied(applied));
         return new byte[0];
     }
 

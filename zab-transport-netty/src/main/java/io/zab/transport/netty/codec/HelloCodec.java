@@ -46,9 +46,9 @@ public final class HelloCodec {
                 .setHeartbeatMicros(hello.heartbeat().toNanos() / 1000)
                 .setFollowerTimeoutMicros(hello.followerTimeout().toNanos() / 1000)
                 .setNumber(number);
-        FormationId formation = hello.formation();
-        if (formation != null) {
-            out.setFormation(ValueCodec.uuid(formation.value()));
+        FormationId clusterId = hello.formation();
+        if (clusterId != null) {
+            out.setFormation(ValueCodec.uuid(clusterId.value()));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
     }
@@ -112,7 +112,7 @@ public final class HelloCodec {
             throw new MalformedFrameException("A hello lacks its storage id, boot id or accepted epoch");
         }
         @Nullable
-        FormationId formation = in.hasFormation() ? new FormationId(ValueCodec.uuid(in.getFormation())) : null;
+        FormationId clusterId = in.hasFormation() ? new FormationId(ValueCodec.uuid(in.getFormation())) : null;
         return new Hello(
                 in.getCluster(),
                 ValueCodec.peers(in.getVotersList()),
@@ -122,7 +122,7 @@ public final class HelloCodec {
                         new BootId(ValueCodec.uuid(in.getBoot())),
                         ValueCodec.promise(in.getPromise()),
                         ValueCodec.zxid(in.getLast())),
-                formation,
+                clusterId,
                 in.getPayloadBytesMax(),
                 duration(in.getHeartbeatMicros()),
                 duration(in.getFollowerTimeoutMicros()));

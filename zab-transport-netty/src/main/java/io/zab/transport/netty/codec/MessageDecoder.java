@@ -122,12 +122,12 @@ public final class MessageDecoder {
     // ---- Discovery
 
     private static Message followerInfo(Wire.FollowerInfo in) throws MalformedFrameException {
-        @Nullable FormationId formation = in.hasFormation() ? new FormationId(uuid(in.getFormation())) : null;
+        @Nullable FormationId clusterId = in.hasFormation() ? new FormationId(uuid(in.getFormation())) : null;
         return new Message.FollowerInfo(
                 session(in.getSession()),
                 promise(in.getPromise()),
                 zxid(in.getLast()),
-                formation,
+                clusterId,
                 in.getReplacesDamaged());
     }
 

@@ -7,9 +7,9 @@ import io.zab.zookeeper.internal.session.LeaderDuties;
 import io.zab.zookeeper.internal.session.OwnedSession;
 import io.zab.zookeeper.internal.session.SessionOwner;
 import io.zab.zookeeper.internal.session.Timing;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.Change;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,13 +17,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's server without its sockets and thread. It follows the log step by step, and does not read the newest
+ * One node's server without its sockets and thread. It follows the log in order, and does not read the newest
  * state, so that every event precedes the replies that show its change. Call {@link #flush} after each batch of events.
  */
 public final class Frontend {
     private final Host host;
     private final ServerSettings settings;
-    private final Words words;
+    private final FourLetterHandler words;
     private final Watches watches = new Watches();
     private final Counters counters = new Counters();
     private final Connections connections;
@@ -34,7 +34,7 @@ public final class Frontend {
     private long now;
     private boolean admitting = true;
 
-    public Frontend(Host host, ServerSettings settings, Words words) {
+    public Frontend(Host host, ServerSettings settings, FourLetterHandler words) {
         this.host = host;
         this.settings = settings;
         this.words = words;
@@ -55,37 +55,37 @@ public final class Frontend {
         return connection;
     }
 
-    /** Reads the clock. To be called before a batch of steps and completions. */
+    /** Reads the clock. To be called before a batch of commands and completions. */
     public void advance() {
         now = owner.advance();
     }
 
-    public void onStep(Step step) {
-        Command command = step.command();
-        Pipeline caller = callerOf(step);
+    public void onApplied(AppliedCommand applied) {
+        Command command = applied.command();
+        Pipeline caller = callerOf(applied);
         if (caller != null && command instanceof Command.FromClient request) {
             caller.beforeApplied(request.sequence());
         }
-        owner.setState(step.state());
-        for (Change change : step.changes()) {
-            watches.fire(change, step.state().zxid());
+        owner.setState(applied.state());
+        for (Change change : applied.changes()) {
+            watches.fire(change, applied.state().zxid());
         }
         if (caller != null) {
-            if (step.treeFull()) {
+            if (applied.treeFull()) {
                 warnings.warn("Refused a ZooKeeper write because the tree would exceed " + settings.treeBytesMax()
                         + " bytes. Delete nodes, or raise treeBytesMax and the heap on all nodes");
             }
-            caller.afterApplied(step.reply(), command instanceof Command.Close);
+            caller.afterApplied(applied.reply(), command instanceof Command.Close);
         }
-        owner.afterStep(step);
+        owner.afterApplied(applied);
         if (command instanceof Command.Claim claim && claim.owner() == owner.id()) {
-            handshakes.onApplied(claim, step.reply().error());
+            handshakes.onApplied(claim, applied.reply().error());
         }
     }
 
-    /** Returns the requests of the connection that sent the step's command, if that is still open on this node. */
-    private @Nullable Pipeline callerOf(Step step) {
-        if (step.command() instanceof Command.FromClient request) {
+    /** Returns the requests of the connection that sent the command, if that is still open on this node. */
+    private @Nullable Pipeline callerOf(AppliedCommand applied) {
+        if (applied.command() instanceof Command.FromClient request) {
             OwnedSession session = owner.session(request.session());
             if (session != null
                     && session.generation() == request.generation()
@@ -96,7 +96,7 @@ public final class Frontend {
         return null;
     }
 
-    /** Jumps to a state. Every connection closes because it has missed events; its client sets its watches again. */
+    /** Resets the state. Every connection closes because it has missed events; its client sets its watches again. */
     public void onRestored(State state) {
         closeAll("this node has skipped changes of the tree");
         owner.restore(state);
@@ -195,7 +195,7 @@ public final class Frontend {
 
     // ---- Parts
 
-    /** Returns the state after the last step. */
+    /** Returns the state after the last command. */
     public State state() {
         return owner.state();
     }
@@ -217,7 +217,7 @@ public final class Frontend {
         return settings;
     }
 
-    Words words() {
+    FourLetterHandler words() {
         return words;
     }
 

@@ -53,14 +53,14 @@ final class Pipeline {
         }
     }
 
-    private record RefusedWrite(Pending pending, byte[] command) {}
+    private record UnsubmittedWrite(Pending pending, byte[] command) {}
 
     private final Frontend server;
     private final Connection connection;
     private final OwnedSession session;
     private final Logins logins;
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
-    private @Nullable RefusedWrite refused;
+    private @Nullable UnsubmittedWrite unsubmitted;
     /** The memory of the decoded requests in the queue. */
     private long retainedBytes;
     /** Also counts the queued writes and the expected replies. It decides when to stop reading. */
@@ -99,12 +99,12 @@ final class Pipeline {
     long bytes() {
         return 2L * logins.encoded().length
                 + (long) REQUEST_BYTES * queue.size()
-                + (refused == null ? 0 : refused.command().length)
+                + (unsubmitted == null ? 0 : unsubmitted.command().length)
                 + retainedBytes;
     }
 
     boolean acceptsRequests() {
-        return !lastReceived && refused == null && queue.size() < REQUESTS_MAX && bytes < BYTES_MAX;
+        return !lastReceived && unsubmitted == null && queue.size() < REQUESTS_MAX && bytes < BYTES_MAX;
     }
 
     boolean hasReceivedLast() {
@@ -188,7 +188,7 @@ final class Pipeline {
                 logins.encoded(),
                 opCode,
                 body);
-        refused = new RefusedWrite(pending, command);
+        unsubmitted = new UnsubmittedWrite(pending, command);
         // A write that passed the waiting ones could take the capacity that a large one needs, for ever.
         if (server.connections().anyWaitsForCapacity() || !retryWrite()) {
             server.connections().waitForCapacity(connection);
@@ -197,14 +197,14 @@ final class Pipeline {
 
     /** Proposes the write that the node had no capacity for. Returns whether none is left. */
     boolean retryWrite() {
-        RefusedWrite write = refused;
+        UnsubmittedWrite write = unsubmitted;
         if (write != null) {
             Pending pending = write.pending();
             if (server.host().tryWrite(write.command(), outcome -> onFailed(pending, outcome))) {
-                refused = null;
+                unsubmitted = null;
             }
         }
-        return refused == null;
+        return unsubmitted == null;
     }
 
     private void closeSession(int xid) {
@@ -325,7 +325,7 @@ final class Pipeline {
     void abandon() {
         server.counters().outstanding -= queue.size();
         queue.clear();
-        refused = null;
+        unsubmitted = null;
         session.attach(null);
     }
 }

@@ -6,8 +6,8 @@ import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.zookeeper.ZkConnection;
 import io.zab.zookeeper.ZkStatus;
+import io.zab.zookeeper.internal.connection.FourLetterHandler;
 import io.zab.zookeeper.internal.connection.ServerSettings;
-import io.zab.zookeeper.internal.connection.Words;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the four-letter words in ZooKeeper's layout, which health checks and exporters parse. */
-public final class FourLetterWords implements Words {
+public final class FourLetterWords implements FourLetterHandler {
     public static final List<String> SUPPORTED =
             List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "envi", "cons", "wchs");
 
@@ -31,11 +31,11 @@ public final class FourLetterWords implements Words {
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
-    private final NodeDriver server;
+    private final ZkMount server;
     private final ServerSettings settings;
     private final ZabNode node;
 
-    FourLetterWords(NodeDriver server, ServerSettings settings, ZabNode node) {
+    FourLetterWords(ZkMount server, ServerSettings settings, ZabNode node) {
         this.server = server;
         this.settings = settings;
         this.node = node;

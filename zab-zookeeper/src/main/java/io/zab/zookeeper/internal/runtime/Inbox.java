@@ -1,8 +1,8 @@
 package io.zab.zookeeper.internal.runtime;
 
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.Change;
 import io.zab.zookeeper.internal.tree.ZNode;
 import io.zab.zookeeper.internal.wire.Request;
@@ -11,25 +11,32 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes steps and completions to the server's thread, in order. Steps are bounded, because each keeps its tree alive.
+ * Passes applied commands and completions to the server's thread, in order. The commands are bounded, because each keeps its tree alive.
  * The node's permits bound the rest.
  */
 final class Inbox {
-    private static final int STEPS_MAX = 16_384;
+    private static final int COMMANDS_MAX = 16_384;
     private static final long BYTES_MAX = 16 << 20;
-    /** A step keeps its own copy of each ancestor of a changed node alive. */
+    /** A command keeps its own copy of each ancestor of a changed node alive. */
     private static final long ANCESTOR_BYTES = 150;
 
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Replaces the steps that did not fit, or those that a snapshot skipped. */
-    record Jump(State state) {}
+    /** Work for the server's thread. */
+    sealed interface Item {}
+
+    record Applied(AppliedCommand command) implements Item {}
+
+    record Task(Runnable action) implements Item {}
+
+    /** Replaces the commands that did not fit, or those that a snapshot skipped. */
+    record StateReset(State state) implements Item {}
 
     private final Runnable wakeUp;
-    private List<Object> items = new ArrayList<>();
-    private int steps;
+    private List<Item> items = new ArrayList<>();
+    private int commands;
     private long bytes;
-    /** The index of the jump that absorbs further steps, or -1. */
+    /** The index of the reset that absorbs further commands, or -1. */
     private int overflow = -1;
 
     private boolean closed;
@@ -39,45 +46,46 @@ final class Inbox {
         this.wakeUp = wakeUp;
     }
 
-    /** Adds a step. The apply thread waits here for a slow server, but not for a stuck one. */
-    void addStep(Step step, int recordBytes) {
-        long stepBytes = recordBytes + ANCESTOR_BYTES * ancestors(step) + aclBytes(step);
+    /** Adds a command. The apply thread waits here for a slow server, but not for a stuck one. */
+    void addApplied(AppliedCommand applied, int recordBytes) {
+        long retainedBytes = recordBytes + ANCESTOR_BYTES * ancestors(applied) + aclBytes(applied);
         boolean first;
         synchronized (this) {
             if (overflow < 0 && !awaitRoom()) {
                 overflow = items.size();
-                items.add(new Jump(step.state()));
+                items.add(new StateReset(applied.state()));
                 return;
             } else if (overflow >= 0) {
-                // The jump comes earlier than the step would, so no completion runs before the state that it expects.
-                items.set(overflow, new Jump(step.state()));
+                // The reset comes earlier than the command would, so no completion runs before the state that it
+                // expects.
+                items.set(overflow, new StateReset(applied.state()));
                 return;
             }
-            steps++;
-            bytes += stepBytes;
-            first = append(step);
+            commands++;
+            bytes += retainedBytes;
+            first = append(new Applied(applied));
         }
         wakeIf(first);
     }
 
     /** The scheme {@code auth} makes an ACL much larger than its record. */
-    private static long aclBytes(Step step) {
+    private static long aclBytes(AppliedCommand applied) {
         long sum = 0;
-        if (step.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set) {
-            ZNode node = step.state().tree().find(set.path());
+        if (applied.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set) {
+            ZNode node = applied.state().tree().find(set.path());
             sum = node == null ? 0 : node.acl().bytes();
         }
-        for (Change change : step.changes()) {
+        for (Change change : applied.changes()) {
             sum += change.type() == Change.Type.CREATED ? change.acl().bytes() : 0;
         }
         return sum;
     }
 
-    private static long ancestors(Step step) {
-        long count = step.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set
+    private static long ancestors(AppliedCommand applied) {
+        long count = applied.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set
                 ? depth(set.path())
                 : 0;
-        for (Change change : step.changes()) {
+        for (Change change : applied.changes()) {
             count += depth(change.path());
         }
         return count;
@@ -91,13 +99,13 @@ final class Inbox {
         return depth;
     }
 
-    void addJump(State state) {
+    void addReset(State state) {
         boolean first = false;
         synchronized (this) {
             if (overflow >= 0) {
-                items.set(overflow, new Jump(state));
+                items.set(overflow, new StateReset(state));
             } else {
-                first = append(new Jump(state));
+                first = append(new StateReset(state));
             }
         }
         wakeIf(first);
@@ -106,12 +114,12 @@ final class Inbox {
     void addTask(Runnable task) {
         boolean first;
         synchronized (this) {
-            first = append(task);
+            first = append(new Task(task));
         }
         wakeIf(first);
     }
 
-    private boolean append(Object item) {
+    private boolean append(Item item) {
         return !closed && items.add(item) && items.size() == 1;
     }
 
@@ -137,14 +145,14 @@ final class Inbox {
     }
 
     private boolean isFull() {
-        return !closed && (steps >= STEPS_MAX || bytes >= BYTES_MAX);
+        return !closed && (commands >= COMMANDS_MAX || bytes >= BYTES_MAX);
     }
 
-    /** Returns each waiting {@link Step}, {@link Jump} and {@link Runnable}. */
-    synchronized List<Object> take() {
-        List<Object> taken = items;
+    /** Removes and returns the waiting items. */
+    synchronized List<Item> take() {
+        List<Item> taken = items;
         items = new ArrayList<>();
-        steps = 0;
+        commands = 0;
         bytes = 0;
         overflow = -1;
         notifyAll();

@@ -44,7 +44,7 @@ final class Ports {
     }
 
     /** Returns the bound address. */
-    InetSocketAddress bind(InetSocketAddress address, Listeners.@Nullable Secure secure) {
+    InetSocketAddress bind(InetSocketAddress address, ClientPorts.@Nullable Secure secure) {
         if (address.isUnresolved()) {
             throw new StartException("Cannot listen for ZooKeeper clients: the host name " + address.getHostString()
                     + " does not resolve. Use an address of this machine");
@@ -90,7 +90,7 @@ final class Ports {
         return new InetSocketAddress(address.getAddress(), local.getPort());
     }
 
-    private void accept(SocketChannel socket, Listeners.@Nullable Secure secure) {
+    private void accept(SocketChannel socket, ClientPorts.@Nullable Secure secure) {
         InetSocketAddress remote = socket.remoteAddress();
         if (remote == null) {
             var unused = socket.close();
@@ -115,7 +115,7 @@ final class Ports {
         loop.own(socket);
     }
 
-    private static SSLEngine newEngine(Listeners.Secure secure) {
+    private static SSLEngine newEngine(ClientPorts.Secure secure) {
         SSLEngine engine = Objects.requireNonNull(secure.context().get(), "the supplier returned null")
                 .createSSLEngine();
         engine.setUseClientMode(false);

@@ -8,11 +8,10 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.zab.MountHost;
 import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.internal.connection.FourLetterHandler;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
-import io.zab.zookeeper.internal.connection.Words;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +36,7 @@ final class ServerLoop {
     private volatile boolean stopped;
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
-    ServerLoop(MountHost node, ServerSettings settings, String threadName, Words words) {
+    ServerLoop(MountHost node, ServerSettings settings, String threadName, FourLetterHandler words) {
         this.frontend = new Frontend(new NodeHost(node, inbox, this::onCapacity), settings, words);
         this.group = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
         this.loop = group.next();
@@ -83,14 +82,14 @@ final class ServerLoop {
 
     private void drain() {
         frontend.advance();
-        for (Object item : inbox.take()) {
+        for (Inbox.Item item : inbox.take()) {
             try {
-                if (item instanceof Step step) {
-                    frontend.onStep(step);
-                } else if (item instanceof Inbox.Jump jump) {
-                    frontend.onRestored(jump.state());
+                if (item instanceof Inbox.Applied applied) {
+                    frontend.onApplied(applied.command());
+                } else if (item instanceof Inbox.StateReset reset) {
+                    frontend.onRestored(reset.state());
                 } else {
-                    ((Runnable) item).run();
+                    ((Inbox.Task) item).action().run();
                 }
             } catch (RuntimeException | Error e) {
                 recover(e, stateAfter(item));
@@ -99,11 +98,11 @@ final class ServerLoop {
         flush();
     }
 
-    private State stateAfter(Object item) {
-        if (item instanceof Step step) {
-            return step.state();
+    private State stateAfter(Inbox.Item item) {
+        if (item instanceof Inbox.Applied applied) {
+            return applied.command().state();
         }
-        return item instanceof Inbox.Jump jump ? jump.state() : frontend.state();
+        return item instanceof Inbox.StateReset reset ? reset.state() : frontend.state();
     }
 
     void flush() {

@@ -2,7 +2,7 @@ package io.zab.zookeeper.internal.session;
 
 import java.util.function.Consumer;
 
-/** The node, as the server sees it. A completion runs later on the server's thread, after the steps that precede it. */
+/** The node, as the server sees it. A completion runs later on the server's thread, after the commands that precede it. */
 public interface Host {
     /** How a proposal ended. */
     enum Outcome {

@@ -1,9 +1,9 @@
 package io.zab.zookeeper.internal.session;
 
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.Sessions;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class SessionOwner {
         return id;
     }
 
-    /** Returns the state after the last step that this server has processed. */
+    /** Returns the state after the last command that this server has processed. */
     public State state() {
         return state;
     }
@@ -138,13 +138,13 @@ public final class SessionOwner {
         return running.elapsed() - renewedAt;
     }
 
-    /** Moves to the state after a step. {@link #afterStep} must follow once the step's reply is queued. */
+    /** Moves to the state after a command. {@link #afterApplied} must follow once the command's reply is queued. */
     public void setState(State next) {
         state = next;
     }
 
-    public void afterStep(Step step) {
-        Command command = step.command();
+    public void afterApplied(AppliedCommand applied) {
+        Command command = applied.command();
         if (command instanceof Command.Open) {
             reconcile(state.zxid());
         } else if (command instanceof Command.Attach attach) {
@@ -160,7 +160,7 @@ public final class SessionOwner {
         }
     }
 
-    /** Moves to a state whose steps this server has not seen. */
+    /** Moves to a state whose commands this server has not seen. */
     public void restore(State next) {
         state = next;
         List.copyOf(owned.keySet()).forEach(this::reconcile);

@@ -15,7 +15,7 @@ public final class ZkStateMachine {
     private final AclCache acls = new AclCache();
     private volatile State state = State.INITIAL;
 
-    /** Returns the newest state. Any thread may call it, but replies must come from the steps, to keep their order. */
+    /** Returns the newest state. Any thread may call it, but replies must come from the applied commands, to keep their order. */
     public State state() {
         return state;
     }
@@ -24,29 +24,29 @@ public final class ZkStateMachine {
         state = State.read(in);
     }
 
-    public Step apply(byte[] record, Transaction transaction) {
+    public AppliedCommand apply(byte[] record, Transaction transaction) {
         State last = state;
         State before = new State(
                 last.imports().zxidBase() + transaction.zxid().value(), last.tree(), last.sessions(), last.imports());
-        Step step;
+        AppliedCommand applied;
         try {
-            step = apply(CommandFormat.decode(record), before, transaction);
+            applied = apply(CommandFormat.decode(record), before, transaction);
         } catch (MalformedException e) {
-            step = Step.of(before, null, Reply.failed(ErrorCode.MARSHALLING_ERROR));
+            applied = AppliedCommand.of(before, null, Reply.failed(ErrorCode.MARSHALLING_ERROR));
         }
-        state = step.state();
-        return step;
+        state = applied.state();
+        return applied;
     }
 
-    private Step apply(Command command, State before, Transaction transaction) {
+    private AppliedCommand apply(Command command, State before, Transaction transaction) {
         Sessions sessions = before.sessions();
         if (command instanceof Command.FromClient request
                 && sessions.current(request.session(), request.generation()) == null) {
-            return Step.of(before, command, Reply.failed(ErrorCode.SESSION_MOVED));
+            return AppliedCommand.of(before, command, Reply.failed(ErrorCode.SESSION_MOVED));
         } else if (command instanceof Command.Claim claim) {
             return claim(claim, before, transaction.proposer().value());
         } else if (command instanceof Command.Import block) {
-            return Step.of(Imports.apply(before, block, acls), command, Reply.OK);
+            return AppliedCommand.of(Imports.apply(before, block, acls), command, Reply.OK);
         }
         TreeEditor editor = new TreeEditor(
                 before.tree(), before.zxid(), transaction.leaderTime().toEpochMilli(), acls);
@@ -68,7 +68,7 @@ public final class ZkStateMachine {
         } else if (command instanceof Command.Reap reap) {
             editor.reap(reap.path());
         }
-        return new Step(
+        return new AppliedCommand(
                 new State(before.zxid(), editor.tree(), sessions, before.imports()),
                 command,
                 reply,
@@ -84,25 +84,25 @@ public final class ZkStateMachine {
                 && (expire.suspicion() == 0 || expire.suspicion() == sessions.suspicionOf(session.owner()));
     }
 
-    private static Step claim(Command.Claim claim, State before, int peer) {
+    private static AppliedCommand claim(Command.Claim claim, State before, int peer) {
         Sessions sessions = before.sessions();
         long zxid = before.zxid();
         if (claim instanceof Command.Open open) {
             if (before.imports().running() != null || sessions.byId().size() >= open.sessionsMax()) {
-                return Step.of(before, claim, Reply.failed(ErrorCode.SYSTEM_ERROR));
+                return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SYSTEM_ERROR));
             }
             sessions = sessions.put(
                     zxid, new Sessions.Session(open.owner(), zxid, open.timeoutMillis(), open.password()), peer);
         } else if (claim instanceof Command.Attach attach) {
             Sessions.Session old = sessions.byId().get(attach.session());
             if (old == null) {
-                return Step.of(before, claim, Reply.failed(ErrorCode.SESSION_EXPIRED));
+                return AppliedCommand.of(before, claim, Reply.failed(ErrorCode.SESSION_EXPIRED));
             }
             sessions = sessions.put(
                     attach.session(),
                     new Sessions.Session(attach.owner(), zxid, attach.timeoutMillis(), old.password()),
                     peer);
         }
-        return Step.of(new State(zxid, before.tree(), sessions, before.imports()), claim, Reply.OK);
+        return AppliedCommand.of(new State(zxid, before.tree(), sessions, before.imports()), claim, Reply.OK);
     }
 }

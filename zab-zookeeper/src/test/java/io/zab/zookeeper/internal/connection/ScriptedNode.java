@@ -75,7 +75,7 @@ final class ScriptedNode implements Host {
     void applyNext() {
         Proposal next = log.removeFirst();
         frontend.advance();
-        frontend.onStep(machine.apply(
+        frontend.onApplied(machine.apply(
                 next.command(),
                 new Transaction(Zxid.of(1, ++counter), PeerId.of(1), Instant.EPOCH, ByteBuffer.wrap(next.command()))));
         if (next.isWrite()) {

@@ -3,8 +3,8 @@ package io.zab.zookeeper.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.zookeeper.internal.auth.Acl;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.Change;
 import io.zab.zookeeper.internal.wire.AclEntry;
 import io.zab.zookeeper.internal.wire.Id;
@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the queue between the apply thread and the server's thread. */
 class InboxTest {
-    private static final Step STEP = step("/a");
+    private static final AppliedCommand APPLIED = applied("/a");
 
     private final AtomicInteger wakeUps = new AtomicInteger();
     private final Inbox inbox = new Inbox(wakeUps::incrementAndGet);
 
-    private static Step step(String path) {
+    private static AppliedCommand applied(String path) {
         Change change = new Change(
                 Change.Type.DATA_CHANGED, path, State.INITIAL.tree().find("/").acl());
-        return new Step(State.INITIAL, null, Reply.OK, List.of(change), false);
+        return new AppliedCommand(State.INITIAL, null, Reply.OK, List.of(change), false);
     }
 
     /** An interrupted thread does not wait for the server, as if that were stuck. */
-    private void addWithoutWaiting(Step step) {
+    private void addWithoutWaiting(AppliedCommand applied) {
         Thread.currentThread().interrupt();
-        inbox.addStep(step, 10);
+        inbox.addApplied(applied, 10);
         assertThat(Thread.interrupted()).isTrue();
     }
 
@@ -37,34 +37,36 @@ class InboxTest {
     void keepsTheOrderAndWakesTheServerOncePerBatch() {
         Runnable task = () -> {};
 
-        inbox.addStep(STEP, 10);
+        inbox.addApplied(APPLIED, 10);
         inbox.addTask(task);
-        inbox.addJump(State.INITIAL);
+        inbox.addReset(State.INITIAL);
 
-        assertThat(inbox.take()).containsExactly(STEP, task, new Inbox.Jump(State.INITIAL));
+        assertThat(inbox.take())
+                .containsExactly(new Inbox.Applied(APPLIED), new Inbox.Task(task), new Inbox.StateReset(State.INITIAL));
         assertThat(wakeUps).hasValue(1);
         inbox.addTask(task);
         assertThat(wakeUps).hasValue(2);
     }
 
     @Test
-    void stepsThatDoNotFitBecomeOneJumpAheadOfLaterCompletions() {
+    void commandsThatDoNotFitBecomeOneResetAheadOfLaterCompletions() {
         Runnable task = () -> {};
         State last = new State(9, State.INITIAL.tree(), State.INITIAL.sessions(), State.INITIAL.imports());
-        inbox.addStep(STEP, 16 << 20);
+        inbox.addApplied(APPLIED, 16 << 20);
 
-        addWithoutWaiting(STEP);
+        addWithoutWaiting(APPLIED);
         inbox.addTask(task);
-        addWithoutWaiting(new Step(last, null, Reply.OK, List.of(), false));
+        addWithoutWaiting(new AppliedCommand(last, null, Reply.OK, List.of(), false));
 
-        assertThat(inbox.take()).containsExactly(STEP, new Inbox.Jump(last), task);
-        inbox.addStep(STEP, 10);
-        assertThat(inbox.take()).containsExactly(STEP);
+        assertThat(inbox.take())
+                .containsExactly(new Inbox.Applied(APPLIED), new Inbox.StateReset(last), new Inbox.Task(task));
+        inbox.addApplied(APPLIED, 10);
+        assertThat(inbox.take()).containsExactly(new Inbox.Applied(APPLIED));
     }
 
     @Test
-    void stepCountsTheAncestorsThatItKeepsAlive() {
-        Step deep = step("/a".repeat(1000));
+    void commandCountsTheAncestorsThatItKeepsAlive() {
+        AppliedCommand deep = applied("/a".repeat(1000));
 
         for (int i = 0; i < 1000; i++) {
             addWithoutWaiting(deep);
@@ -74,13 +76,13 @@ class InboxTest {
     }
 
     @Test
-    void stepCountsTheAclsOfTheNodesThatItCreates() {
+    void commandCountsTheAclsOfTheNodesThatItCreates() {
         Acl large = Acl.of(List.of(new AclEntry(AclEntry.ALL, new Id("sasl", "u".repeat(1 << 20)))));
-        Step step =
-                new Step(State.INITIAL, null, Reply.OK, List.of(new Change(Change.Type.CREATED, "/a", large)), false);
+        AppliedCommand applied = new AppliedCommand(
+                State.INITIAL, null, Reply.OK, List.of(new Change(Change.Type.CREATED, "/a", large)), false);
 
         for (int i = 0; i < 100; i++) {
-            addWithoutWaiting(step);
+            addWithoutWaiting(applied);
         }
 
         assertThat(inbox.take().size()).isLessThan(20);
@@ -88,10 +90,10 @@ class InboxTest {
 
     @Test
     void closedInboxHoldsNothing() {
-        inbox.addStep(STEP, 16 << 20);
+        inbox.addApplied(APPLIED, 16 << 20);
 
         inbox.close();
-        inbox.addStep(STEP, 10);
+        inbox.addApplied(APPLIED, 10);
 
         assertThat(inbox.take()).isEmpty();
     }

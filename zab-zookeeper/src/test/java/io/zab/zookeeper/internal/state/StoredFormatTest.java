@@ -123,16 +123,16 @@ class StoredFormatTest {
     }
 
     private static void assertApplies(ZkStateMachine machine, Stored stored) throws IOException {
-        Step step = machine.apply(stored.record, stored.transaction);
-        JuteWriter reply = new JuteWriter().writeInt(step.reply().error().code());
-        step.reply().body().writeTo(reply);
+        AppliedCommand applied = machine.apply(stored.record, stored.transaction);
+        JuteWriter reply = new JuteWriter().writeInt(applied.reply().error().code());
+        applied.reply().body().writeTo(reply);
 
         Zxid zxid = stored.transaction.zxid();
         assertThat(reply.finish()).as("reply to %s", zxid).isEqualTo(stored.reply);
-        assertThat(step.state().tree().index().bytes())
+        assertThat(applied.state().tree().index().bytes())
                 .as("charge after %s", zxid)
                 .isEqualTo(stored.treeBytes);
-        assertThat(snapshot(step.state())).as("snapshot after %s", zxid).isEqualTo(stored.snapshot);
+        assertThat(snapshot(applied.state())).as("snapshot after %s", zxid).isEqualTo(stored.snapshot);
     }
 
     private static byte[] snapshot(State state) throws IOException {

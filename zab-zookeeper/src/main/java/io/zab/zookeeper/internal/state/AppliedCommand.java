@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param reply the answer to a client's request or handshake
  * @param treeFull whether a write failed because of the tree's limit
  */
-public record Step(State state, @Nullable Command command, Reply reply, List<Change> changes, boolean treeFull) {
-    static Step of(State state, @Nullable Command command, Reply reply) {
-        return new Step(state, command, reply, List.of(), false);
+public record AppliedCommand(
+        State state, @Nullable Command command, Reply reply, List<Change> changes, boolean treeFull) {
+    static AppliedCommand of(State state, @Nullable Command command, Reply reply) {
+        return new AppliedCommand(state, command, reply, List.of(), false);
     }
 }

@@ -18,8 +18,8 @@ import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.migration.Importer;
 import io.zab.zookeeper.internal.migration.TreeFile;
+import io.zab.zookeeper.internal.state.AppliedCommand;
 import io.zab.zookeeper.internal.state.State;
-import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import io.zab.zookeeper.internal.tree.TreeIndex;
 import io.zab.zookeeper.internal.wire.ErrorCode;
@@ -39,7 +39,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The mount of a {@link ZkServer}. It starts and stops the server with the node, and feeds it the applied records. */
-public final class NodeDriver implements MountListener, TypedStateMachine<byte[], ErrorCode> {
+public final class ZkMount implements MountListener, TypedStateMachine<byte[], ErrorCode> {
     private static final int MOUNT_ID = 257;
     private static final int MOUNT_VERSION = 1;
 
@@ -62,7 +62,7 @@ public final class NodeDriver implements MountListener, TypedStateMachine<byte[]
     };
 
     private final BiFunction<Integer, Timeouts, ServerSettings> settingsFor;
-    private final Listeners listeners;
+    private final ClientPorts listeners;
     private final @Nullable TreeFile toImport;
     private final ZkStateMachine machine = new ZkStateMachine();
     private volatile @Nullable MountHost host;
@@ -73,9 +73,9 @@ public final class NodeDriver implements MountListener, TypedStateMachine<byte[]
     private volatile @Nullable InetSocketAddress secureAddress;
 
     /** Creates a driver. {@code settingsFor} receives the node's id and timeouts. */
-    public NodeDriver(
+    public ZkMount(
             BiFunction<Integer, Timeouts, ServerSettings> settingsFor,
-            Listeners listeners,
+            ClientPorts listeners,
             @Nullable TreeFile toImport) {
         this.settingsFor = settingsFor;
         this.listeners = listeners;
@@ -91,12 +91,12 @@ public final class NodeDriver implements MountListener, TypedStateMachine<byte[]
 
     @Override
     public ErrorCode apply(byte[] record, Transaction transaction) {
-        Step step = machine.apply(record, transaction);
+        AppliedCommand applied = machine.apply(record, transaction);
         ServerLoop running = loop;
         if (running != null) {
-            running.inbox().addStep(step, record.length);
+            running.inbox().addApplied(applied, record.length);
         }
-        return step.reply().error();
+        return applied.reply().error();
     }
 
     @Override
@@ -109,7 +109,7 @@ public final class NodeDriver implements MountListener, TypedStateMachine<byte[]
         machine.restore(in);
         ServerLoop running = loop;
         if (running != null) {
-            running.inbox().addJump(machine.state());
+            running.inbox().addReset(machine.state());
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param plain the address without TLS, or null
  * @param secure the address with TLS, or null
  */
-public record Listeners(
+public record ClientPorts(
         @Nullable InetSocketAddress plain, @Nullable Secure secure) {
     /** An address with TLS. The supplier is called for each connection, so that certificates can be replaced. */
     public record Secure(
