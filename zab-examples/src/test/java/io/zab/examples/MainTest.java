@@ -61,11 +61,8 @@ class MainTest {
     void tutorialUsesOnlyExistingCommandsAndOptions() throws IOException {
         List<String> commands = Files.readString(Path.of("../docs/tutorial.md"))
                 .lines()
-                .filter(line -> line.startsWith("$J "))
-                .map(line -> line.replace("$C", "1=127.0.0.1:7401")
-                        .replace("$R", "1")
-                        .replaceAll(" (&|-- .*)$", "")
-                        .substring(3))
+                .filter(line -> line.startsWith("java -jar zab.jar "))
+                .map(line -> line.replace("java -jar zab.jar ", "").replace("\"", ""))
                 .toList();
         assertThat(commands).hasSizeGreaterThan(5);
         for (String command : commands) {

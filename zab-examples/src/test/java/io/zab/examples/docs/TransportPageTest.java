@@ -13,6 +13,7 @@ import io.zab.transport.Hello;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -38,6 +39,11 @@ class TransportPageTest {
         }
 
         @Override
+        public Duration reconnectTime() {
+            return inner.reconnectTime();
+        }
+
+        @Override
         public void close() {
             inner.close();
         }
@@ -48,6 +54,11 @@ class TransportPageTest {
         public void send(PeerId to, long link, Message message) {
             sent.increment();
             inner.send(to, link, message);
+        }
+
+        @Override
+        public boolean sendNote(PeerId to, long link, byte[] note) {
+            return inner.sendNote(to, link, note);
         }
 
         @Override
@@ -79,6 +90,12 @@ class TransportPageTest {
 
             assertThat(sent.sum()).isGreaterThan(before);
         }
+    }
+
+    @Test
+    void wrappersOverrideEveryDefaultMethod() {
+        assertThat(CountingTransport.class.getMethods()).noneMatch(Method::isDefault);
+        assertThat(CountingEndpoint.class.getMethods()).noneMatch(Method::isDefault);
     }
 
     private static ZabNode start(int id, Transport transport) {
