@@ -38,7 +38,7 @@
     <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Runtime dependencies of the library. docs/reference/dependencies.md gives the reason for each. -->
+    <!-- Runtime dependencies of the library. docs/internals/dependencies.md gives the reason for each. -->
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>

@@ -23,7 +23,7 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
 
-    <!-- docs/reference/dependencies.md explains the exclusions. JarBudgetTest limits the number and size of the jars. -->
+    <!-- docs/internals/dependencies.md explains the exclusions. JarBudgetTest limits the number and size of the jars. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>

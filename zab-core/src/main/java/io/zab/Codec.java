@@ -15,6 +15,8 @@ import java.io.IOException;
  * {@link #write} produced. Encoded values stay in the log and in snapshots, so later versions of the application must
  * still be able to read them.
  *
+ * <p>In the sets and maps that {@code records} decodes, a shorter string comes first, and a negative number last.
+ *
  * @param <T> the type of the values
  */
 public interface Codec<T> {

@@ -10,6 +10,20 @@ import java.nio.file.Path;
  *
  * <p>A storage always belongs to the same node, and only one running instance may use it at a time. This class is
  * thread-safe.
+ *
+ * <p>Never delete the file {@code LOCK} in a data directory, and do not read it from the node's own process. Either
+ * action can release the lock until the node takes it again, about a second later.
+ *
+ * <p>If you delete the file, a second node can open the directory during that second.
+ *
+ * <p>If the node's process reads the file, a POSIX system releases the lock. A second node still refuses to start,
+ * because the file names a running process. This check fails if the second node cannot see that process, for example
+ * from another container.
+ *
+ * <p>If a second node does open the directory, the first one stops with {@code STORAGE_FAILED}.
+ *
+ * <p>If the process runs out of file descriptors, the node warns and keeps appending to the current segment. Steps that
+ * cannot be postponed, such as installing a snapshot, wait up to 30 seconds for a descriptor before the node stops.
  */
 public final class Storage {
     private final Disk disk;

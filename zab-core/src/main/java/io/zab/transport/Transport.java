@@ -26,6 +26,9 @@ import java.util.function.Supplier;
  *   <li>A received message equals the sent one. Within a JVM, bytes are passed by reference and never modified.
  *   <li>Closing the endpoint or the transport leaves no thread or socket behind.
  * </ul>
+ *
+ * <p>DNS may be stale during a rollout, so the Netty transport also tries the IP address at which other peers see a
+ * peer. Never pass on a wildcard such as {@code 0.0.0.0}; pass on the address at which you reach that peer instead.
  */
 public interface Transport extends AutoCloseable {
     /**

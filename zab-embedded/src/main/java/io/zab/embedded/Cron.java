@@ -34,6 +34,8 @@ import java.util.stream.IntStream;
  * <p>When the zone's clocks change, a skipped time runs at the moment of the change, and a repeated time runs only the
  * first time. A daily job therefore runs once on both days. An expression that matches every hour keeps its rhythm
  * instead: it runs in both passes of a repeated hour, and does not make up for a skipped one.
+ *
+ * <p>A range that wraps around and the days {@code 28W} to {@code 31W} are invalid.
  */
 public final class Cron implements Schedule {
     private static final CronParser PARSER =

@@ -54,6 +54,23 @@ import java.util.Set;
  * and any callback may wait. An interrupt in {@code get} withdraws an acquire, take or arrival. A {@code get(timeout)}
  * that expires leaves it pending; if the future is not used again soon after the grant, the hold or message is given
  * back and the future is cancelled.
+ *
+ * <p>The time to use the future again is 5 s. It is 250 ms if the node has requested the same name again, and at most
+ * half of a message's lease. If a grant precedes an interrupt, the call returns it and the thread stays interrupted. On
+ * other futures, an interrupt or an expired {@code get(timeout)} ends only that call.
+ *
+ * <p>An interrupt also withdraws the requests behind a derived future. Its {@code cancel}, {@code orTimeout} and
+ * {@code get(timeout)} do not, because your stage owns the result. Each call of {@code lost()}, {@code release()},
+ * {@code joined()}, {@code drain()} and {@code registered()} returns a future of its own, so one caller's
+ * {@code cancel} or {@code orTimeout} does not affect another.
+ *
+ * <p>A fork-join pool replaces a worker that waits, also for a derived future. But {@code CompletableFuture.allOf} and
+ * {@code anyOf} return futures of the JDK, which run a pool's queued tasks. Do not wait for those on a fork-join worker
+ * that owns a thread's lock.
+ *
+ * <p>A future's stages may run on a spare thread if a callback waits for that future, or if another thread waits for it
+ * while the executor is blocked. A callback that waits in {@code allOf} or on a latch needs a free thread in your
+ * executor.
  */
 public final class Coordination {
     private final Engine engine;

@@ -54,8 +54,7 @@ class MembershipPagesTest {
                     .extracting(PeerId::value)
                     .containsExactly(1, 2, 3);
 
-            startVoter(4, peers(ports, 4), root.resolve("4"))
-                    .node().awaitReady(DEADLINE);
+            startVoter(4, peers(ports, 4), root.resolve("4")).node().awaitReady(DEADLINE);
             assertThat(onAnyNode(MembershipPagesTest::replace).voters())
                     .extracting(PeerId::value)
                     .containsExactly(2, 3, 4);
@@ -110,7 +109,8 @@ class MembershipPagesTest {
     private Zab start(Properties settings, String peers, Path directory) {
         settings.setProperty("zab.peers", peers);
         settings.setProperty("zab.data-dir", directory.toString());
-        settings.setProperty("zab.tls.shared-key", directory.resolveSibling("zab.key").toString());
+        settings.setProperty(
+                "zab.tls.shared-key", directory.resolveSibling("zab.key").toString());
         Zab zab = Zab.start(settings);
         nodes.add(zab);
         return zab;
@@ -124,7 +124,8 @@ class MembershipPagesTest {
 
     private static Members replace(Zab zab) throws Exception {
         VoterChange replace = VoterChange.create().add(4).remove(1);
-        Members members = zab.node().admin().change(replace, Duration.ofMinutes(5)).get();
+        Members members =
+                zab.node().admin().change(replace, Duration.ofMinutes(5)).get();
         return members;
     }
 }

@@ -17,6 +17,8 @@ import java.util.function.Supplier;
  * good one stays in effect. A node that starts later finds that value in the key's {@linkplain ConfigStore#history
  * history}.
  *
+ * <p>After a first read has failed, the node's other settings do not wait until a first read succeeds again.
+ *
  * @param <T> the type of the value, which should be immutable because all callers share it
  */
 public interface Setting<T> extends Supplier<T> {

@@ -2,7 +2,14 @@ package io.zab.recipes.job;
 
 import java.util.concurrent.CompletableFuture;
 
-/** This node's offer to run a job. It outlasts lost sessions, and ends when it or the node is closed. */
+/**
+ * This node's offer to run a job. It outlasts lost sessions, and ends when it or the node is closed.
+ *
+ * <p>A runner stands by while eight tasks of timed-out or released runs have not returned. After a lost session, it
+ * also stands by until its task returns or reaches {@code maxRunTime}.
+ *
+ * <p>Only the last run is retried. A retry waits during a pause, and a run that you trigger in that pause replaces it.
+ */
 public interface JobRunner extends AutoCloseable {
     /**
      * Takes no further runs, and does not wait. A run in progress may continue for the {@linkplain

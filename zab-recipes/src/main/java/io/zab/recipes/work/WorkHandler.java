@@ -6,6 +6,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * Starts and stops work items on one worker. The calls run on the callback executor. For one item they alternate and do
  * not overlap; calls for different items may.
+ *
+ * <p>If all workers have failed to start an item, the delay doubles from the fourth failure on, up to 30 s; a new
+ * cluster leader counts from the start. If balancing had just moved the item there, the worker that failed is left out
+ * of balancing for {@code restTime}.
  */
 public interface WorkHandler {
     /**

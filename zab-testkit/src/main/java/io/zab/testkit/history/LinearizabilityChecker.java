@@ -20,6 +20,11 @@ import java.util.TreeMap;
  *
  * <p>This class is immutable. A check is a pure function of the history and runs on the calling thread.
  *
+ * <p>Ten thousand operations on twenty keys take less than a second. If a key is undecided, use more keys or fewer
+ * clients, or prune the search with {@code SequentialModel.tooLate}. If a value is unknown, such as a version that no
+ * client saw, represent that in the model's state, as {@code KeyValueModel.State} does. The checker is tested against a
+ * brute-force search on small histories.
+ *
  * @param <S> the model's state type
  * @param <I> the request type
  * @param <O> the response type
