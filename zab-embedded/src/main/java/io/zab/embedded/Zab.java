@@ -51,7 +51,6 @@ public final class Zab implements AutoCloseable {
     private final ZabNode node;
     private final Coordination recipes;
     private final @Nullable Transport transport;
-    private final BackgroundWork background = new BackgroundWork();
 
     Zab(ZabNode node, Coordination recipes, @Nullable Transport transport) {
         this.node = node;
@@ -141,7 +140,7 @@ public final class Zab implements AutoCloseable {
         return node;
     }
 
-    /** Returns the recipes, for code that takes a {@link Coordination}. Close the consumers and runners that it starts. */
+    /** Returns the recipes, for code that takes a {@link Coordination}. */
     public Coordination coordination() {
         return recipes;
     }
@@ -172,9 +171,8 @@ public final class Zab implements AutoCloseable {
     }
 
     /** See {@link Coordination#queue(String, Codec, QueueOptions)}. */
-    @SuppressWarnings("unchecked") // The tracked handle has the type of the original.
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return background.track(WorkQueue.class, recipes.queue(name, codec, options));
+        return recipes.queue(name, codec, options);
     }
 
     /** See {@link Coordination#config()}. */
@@ -199,7 +197,7 @@ public final class Zab implements AutoCloseable {
 
     /** See {@link Coordination#job(String, Schedule, JobOptions)}. */
     public Job job(String name, Schedule schedule, JobOptions options) {
-        return background.track(Job.class, recipes.job(name, schedule, options));
+        return recipes.job(name, schedule, options);
     }
 
     /** See {@link Coordination#jobControl(String)}. */
@@ -232,23 +230,20 @@ public final class Zab implements AutoCloseable {
         return recipes.overview(names);
     }
 
-    /**
-     * Stops the consumers and job runners that were started through this object, and waits for each within its own
-     * timeout. The node keeps running. Call it before you close what their handlers use.
-     */
+    /** See {@link Coordination#finishBackgroundWork()}. */
     public void finishBackgroundWork() {
-        background.finish();
+        recipes.finishBackgroundWork();
     }
 
     /**
-     * Lets the consumers and job runners that were started through this object finish, each within its own timeout. It
+     * Lets the node's consumers and job runners finish, each within its own timeout. It
      * then gives up the node's holds, closes the node {@linkplain ZabNode#close() gracefully}, and closes the transport.
      * Idempotent.
      */
     @Override
     public void close() {
         try {
-            background.finish();
+            recipes.finishBackgroundWork();
         } finally {
             closeNode();
         }

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Codec;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.WorkQueue;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +51,75 @@ class CloseTest {
         }
     }
 
+    @Test
+    void closeWaitsForAJobWhoseRunnerTheApplicationDropped() throws Exception {
+        CountDownLatch running = new CountDownLatch(1);
+        CountDownLatch finish = new CountDownLatch(1);
+        CompletableFuture<Boolean> valid = new CompletableFuture<>();
+        Zab zab = Zab.inMemory();
+        zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> {
+            work(zab, running, finish);
+            valid.complete(run.isValid());
+        });
+        running.await();
+        System.gc();
+
+        Thread closer = new Thread(zab::close);
+        closer.start();
+        while (closer.isAlive() && !isClosingARunner(closer)) {
+            Thread.yield();
+        }
+        finish.countDown();
+        closer.join();
+
+        assertThat(valid).isCompletedWithValue(true);
+    }
+
+    private static boolean isClosingARunner(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().contains("Runner")
+                        && frame.getMethodName().equals("close"));
+    }
+
+    @Test
+    void finishingCoversConsumersOfTheCoordinationAndAllowsNewOnes() throws Exception {
+        try (Zab zab = Zab.inMemory()) {
+            CompletableFuture<String> handledBy = new CompletableFuture<>();
+            WorkQueue<String> queue = zab.coordination().queue("mail", Codec.strings());
+            queue.consume(1, delivery -> handledBy.complete("old"));
+
+            zab.finishBackgroundWork();
+
+            queue.consume(1, delivery -> handledBy.complete("new"));
+            queue.offer("hello").get();
+            assertThat(handledBy.get()).isEqualTo("new");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void nodeRetainsNoneOfTenThousandClosedConsumersAndRunners() {
+        try (Zab zab = Zab.inMemory()) {
+            List<WeakReference<Object>> closed = new ArrayList<>();
+            for (int round = 0; round < 100; round++) {
+                for (int i = 0; i < 100; i++) {
+                    closed.add(new WeakReference<>(
+                            zab.queue("mail", Codec.strings()).consume(1, delivery -> {})));
+                    closed.add(new WeakReference<>(zab.job("report" + i, Schedule.every(Duration.ofDays(1)))
+                            .run(run -> {})));
+                }
+                zab.finishBackgroundWork();
+            }
+
+            long deadline = System.nanoTime() + Duration.ofSeconds(8).toNanos();
+            while (!closed.isEmpty() && System.nanoTime() < deadline) {
+                System.gc();
+                closed.removeIf(reference -> reference.refersTo(null));
+            }
+            assertThat(closed.size()).isZero();
+        }
+    }
+
     private static void work(Zab zab, CountDownLatch running, CountDownLatch finish) throws Exception {
         running.countDown();
         finish.await();
@@ -67,7 +141,7 @@ class CloseTest {
     }
 
     @Test
-    void trackedQueueThrowsTheRecipesOwnExceptions() {
+    void queueThrowsTheRecipesOwnExceptions() {
         try (Zab zab = Zab.inMemory()) {
             assertThatThrownBy(() -> zab.queue("mail", Codec.strings()).consume(0, delivery -> {}))
                     .isInstanceOf(IllegalArgumentException.class);

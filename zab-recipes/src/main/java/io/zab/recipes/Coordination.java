@@ -185,4 +185,13 @@ public final class Coordination {
     public Overview overview(Set<String> names) {
         return engine.overview(Set.copyOf(names)::contains);
     }
+
+    /**
+     * Closes this node's consumers and job runners, and waits for each within its own timeout. The timeouts run
+     * together. The node keeps running, and new ones may be started. Call it before you close the node, or anything
+     * else that the handlers use. A handler or task that calls it does not wait for its own consumer or runner.
+     */
+    public void finishBackgroundWork() {
+        engine.finishBackgroundWork();
+    }
 }

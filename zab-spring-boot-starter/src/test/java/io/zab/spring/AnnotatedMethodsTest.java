@@ -376,7 +376,7 @@ class AnnotatedMethodsTest {
     private static boolean isFinishingWork() {
         return Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getClassName().equals(Zab.class.getName()));
+                .anyMatch(frame -> frame.getMethodName().equals("finishBackgroundWork"));
     }
 
     static class HiddenListener {

@@ -26,6 +26,7 @@ import io.zab.recipes.internal.lock.LockHandle;
 import io.zab.recipes.internal.lock.LockRequests;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.lock.ThreadOwnedLock;
+import io.zab.recipes.internal.queue.Consumers;
 import io.zab.recipes.internal.queue.QueueHandle;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.state.Kind;
@@ -34,11 +35,13 @@ import io.zab.recipes.internal.work.WorkGroups;
 import io.zab.recipes.internal.work.WorkState;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.latch.Latch;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
 import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
@@ -61,6 +64,7 @@ public final class Engine {
     private final Latches latches;
     private final JobState jobState;
     private final Jobs jobs;
+    private final Consumers consumers;
 
     public Engine(RecipeHost host) {
         ReplicatedState state = new ReplicatedState();
@@ -76,6 +80,7 @@ public final class Engine {
         groups = new WorkGroups(client, work);
         jobState = state.add(new JobState(state));
         jobs = new Jobs(client, jobState);
+        consumers = new Consumers(client);
     }
 
     public RecipeClient client() {
@@ -102,6 +107,20 @@ public final class Engine {
         return OverviewReader.read(this, listed);
     }
 
+    /** Stops all consumers and runners before it waits for any, so that their timeouts run together. */
+    public void finishBackgroundWork() {
+        List<QueueConsumer> consuming = client.callLocked(consumers::all);
+        List<? extends JobRunner> runners = client.callLocked(jobs::all);
+        for (QueueConsumer consumer : consuming) {
+            var unused = consumer.stop();
+        }
+        for (JobRunner runner : runners) {
+            var unused = runner.stop();
+        }
+        consuming.forEach(QueueConsumer::close);
+        runners.forEach(JobRunner::close);
+    }
+
     List<Thread> electionThreads() {
         return candidates.threads();
     }
@@ -123,7 +142,7 @@ public final class Engine {
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return new QueueHandle<>(client, queues, name, codec, options);
+        return new QueueHandle<>(client, queues, consumers, name, codec, options);
     }
 
     public ConfigStore config() {

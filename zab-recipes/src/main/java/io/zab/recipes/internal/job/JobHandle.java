@@ -8,7 +8,6 @@ import io.zab.recipes.job.JobTask;
 import io.zab.recipes.job.Schedule;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /** One job with its schedule. Any thread. */
 public final class JobHandle extends ControlHandle implements Job {
@@ -35,7 +34,7 @@ public final class JobHandle extends ControlHandle implements Job {
         Objects.requireNonNull(task, "task");
         TaskThreads threads =
                 new TaskThreads("zab-recipes-" + client.settings().self() + "-" + JobState.named(name), task);
-        return new Runner(launchWith(threads), threads);
+        return launchWith(threads);
     }
 
     /** Like {@link #run}, without threads. */
@@ -50,35 +49,5 @@ public final class JobHandle extends ControlHandle implements Job {
         RunnerClient runner = new RunnerClient(jobs, name, description, occurrences, options, starter);
         client.runLocked(() -> jobs.add(runner));
         return runner;
-    }
-
-    private final class Runner implements JobRunner {
-        private final RunnerClient runner;
-        private final TaskThreads threads;
-
-        Runner(RunnerClient runner, TaskThreads threads) {
-            this.runner = runner;
-            this.threads = threads;
-        }
-
-        @Override
-        public CompletableFuture<Void> stop() {
-            return runner.stop();
-        }
-
-        @Override
-        public void close() {
-            CompletableFuture<Void> stopped = stop();
-            if (threads.isCallersTask()) {
-                return;
-            }
-            try {
-                stopped.get();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("Stopping a runner cannot fail", e);
-            }
-        }
     }
 }

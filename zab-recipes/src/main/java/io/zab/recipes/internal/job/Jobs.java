@@ -38,7 +38,8 @@ public final class Jobs implements StateListener {
         client.observe(this);
     }
 
-    private List<RunnerClient> all() {
+    /** Returns the runners that have not left. */
+    public List<RunnerClient> all() {
         return runners.values().stream().flatMap(List::stream).toList();
     }
 

@@ -7,14 +7,15 @@ import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
-import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.job.JobCommand.Cause;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,11 +26,10 @@ import org.slf4j.LoggerFactory;
  * also learns from that state that it has won a run, so a lost result cannot hide one. Unless a method says otherwise,
  * it runs under the client's monitor.
  */
-public final class RunnerClient extends Claim {
+public final class RunnerClient extends Claim implements JobRunner {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Each runner waits this much longer than the one before it, so that usually only one proposes a start. */
     private static final long STAGGER_MILLIS = 50;
 
@@ -39,6 +39,27 @@ public final class RunnerClient extends Claim {
 
     private static final long SLEEP_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
 
+    /** The runner's standing in the cluster. It may join or lose its session in any {@link Mode}. */
+    private enum Membership {
+        /** It has not joined yet, or has lost its session and must join again. */
+        ABSENT,
+        /** Its claim is in the replicated state, so it can win runs. */
+        JOINED,
+        /** It has withdrawn its claim after a stop, and never joins again. */
+        LEFT
+    }
+
+    /** How far a stop has come. It only moves forward. */
+    private enum Mode {
+        /** The runner competes for runs. */
+        SERVING,
+        /** It proposes no further start, and leaves when its run has ended and the outcome is recorded. */
+        STOPPING,
+        /** The stop timeout has passed, so a run that ends now is recorded as interrupted. */
+        OVERDUE
+    }
+
+    /** The operation in flight, which must end before the next one begins. */
     private enum Step {
         NONE,
         AWAITING_VERSION,
@@ -53,8 +74,10 @@ public final class RunnerClient extends Claim {
     private final String schedule;
     private final Occurrences occurrences;
     private final JobOptions options;
-    private final TaskStarter starter;
+    private final RunSupervisor supervisor;
     private final SharedResult<Void> stopped;
+    private Membership membership = Membership.ABSENT;
+    private Mode mode = Mode.SERVING;
     private Step step = Step.NONE;
     private Scheduler.@Nullable Alarm alarm;
     private Scheduler.@Nullable Alarm stopAlarm;
@@ -62,22 +85,8 @@ public final class RunnerClient extends Claim {
     private long replanNotBefore;
     /** The job's revision whose next occurrence this runner has confirmed. */
     private long confirmed = -1;
-
-    private @Nullable ActiveRun active;
-    /** Takes the active run from its task at the maximum run time, and then ends the wait for that task. */
-    private Scheduler.@Nullable Alarm runAlarm;
-
-    private long runDeadline;
-    private boolean runTaken;
-    /** The number of tasks whose runs have ended without them. */
-    private int abandoned;
-
-    private long lastToken;
-    private boolean joined;
+    /** The number of outcomes that have been sent but not recorded. */
     private int finishing;
-    private boolean stopping;
-    private boolean overdue;
-    private boolean left;
 
     RunnerClient(
             Jobs jobs, String name, String schedule, Occurrences occurrences, JobOptions options, TaskStarter starter) {
@@ -87,13 +96,13 @@ public final class RunnerClient extends Claim {
         this.schedule = schedule;
         this.occurrences = occurrences;
         this.options = options;
-        this.starter = starter;
+        this.supervisor = new RunSupervisor(jobs, name, options, starter, this::onRunEnd, this::advance);
         this.stopped = new SharedResult<>(client);
     }
 
     /** Returns whether the cluster is about to learn of this runner. */
     boolean isJoining() {
-        return !joined && !stopping;
+        return membership == Membership.ABSENT && mode == Mode.SERVING;
     }
 
     void onClockMeasured() {
@@ -107,19 +116,19 @@ public final class RunnerClient extends Claim {
             alarm.cancel();
             alarm = null;
         }
-        if (stopping) {
+        if (mode != Mode.SERVING) {
             leaveIfIdle();
-        } else if (step == Step.NONE && active == null) {
+        } else if (step == Step.NONE && supervisor.isIdle()) {
             long wait = notBefore - client.scheduler().now();
             if (wait > 0) {
                 alarm = client.scheduler().after(wait, this::advance);
-            } else if (!joined) {
+            } else if (membership != Membership.JOINED) {
                 join();
             } else {
                 followAgenda();
             }
         }
-        if (step == Step.NONE && active == null) {
+        if (step == Step.NONE && supervisor.isIdle()) {
             jobs.slots.release(this);
         }
     }
@@ -127,7 +136,7 @@ public final class RunnerClient extends Claim {
     private void endStep(long pauseNanos) {
         step = Step.NONE;
         notBefore = client.scheduler().now() + pauseNanos;
-        jobs.slots.releaseIf(active == null, this);
+        jobs.slots.releaseIf(supervisor.isIdle(), this);
         advance();
     }
 
@@ -139,8 +148,8 @@ public final class RunnerClient extends Claim {
         }
         step = Step.AWAITING_VERSION;
         client.versions().whenOpen(failure -> {
-            stopping |= client.isClosed();
-            if (stopping) {
+            stopIfNodeClosed();
+            if (mode != Mode.SERVING) {
                 endStep(0);
             } else if (failure != null) {
                 jobs.warnOfDelay(name, failure);
@@ -159,16 +168,9 @@ public final class RunnerClient extends Claim {
 
     @Override
     protected void refresh() {
-        joined = true;
+        membership = Membership.JOINED;
         jobs.clock.start();
-        JobRow.Run run = job().current();
-        if (run.runner().equals(claimId()) && run.token() != lastToken) {
-            begin(run);
-        }
-        // A snapshot may have skipped from before the revocation to after the run's end.
-        if (active != null && (active.token() != run.token() || jobs.state.isRevoked(run.token()))) {
-            revokeRun(active, "it was released by force");
-        }
+        supervisor.follow(job().current(), claimId(), lease());
         if (step == Step.JOINING) {
             endStep(0);
         } else {
@@ -184,13 +186,12 @@ public final class RunnerClient extends Claim {
 
     @Override
     protected void fail(Throwable failure) {
-        joined = false;
-        stopping |= client.isClosed();
-        if (active != null) {
-            active.hold().lose();
-            starter.interrupt();
+        if (membership == Membership.JOINED) {
+            membership = Membership.ABSENT;
         }
-        if (!stopping && !(failure instanceof SessionLostException)) {
+        stopIfNodeClosed();
+        supervisor.onClaimLost();
+        if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
             jobs.warnOfDelay(name, failure);
         }
         if (step == Step.JOINING) {
@@ -219,6 +220,7 @@ public final class RunnerClient extends Claim {
                 || !schedule.equals(jobs.state.scheduleInForce(name))) {
             return;
         }
+        int abandoned = supervisor.abandonedTasks();
         if (abandoned >= ABANDONED_MAX) {
             jobs.warnOfDelay(
                     name, abandoned + " of its tasks ignore their interrupts. Restart this process to end them");
@@ -266,7 +268,7 @@ public final class RunnerClient extends Claim {
             try {
                 decision = occurrences.decide(job, now);
             } catch (Throwable t) {
-                String problem = "its schedule failed with " + describe(t);
+                String problem = "its schedule failed with " + RunSupervisor.describe(t);
                 client.runLocked(() -> {
                     jobs.warnOfDelay(name, problem);
                     endStep(SLOW_RETRY_NANOS);
@@ -281,7 +283,7 @@ public final class RunnerClient extends Claim {
         JobRow.Agenda agenda = job.agenda();
         boolean planned = schedule.equals(agenda.schedule());
         long steady = client.scheduler().now();
-        if (stopping || !joined || job().revision() != job.revision()) {
+        if (mode != Mode.SERVING || membership != Membership.JOINED || job().revision() != job.revision()) {
             endStep(0);
         } else if (decision.start() != JobRow.NEVER) {
             long now = Math.max(decidedAt, jobs.clock.now());
@@ -315,83 +317,12 @@ public final class RunnerClient extends Claim {
                 });
     }
 
-    // ---- A run
+    // ---- Recording outcomes
 
-    private void begin(JobRow.Run row) {
-        lastToken = row.token();
-        SessionHold hold = new SessionHold(client, lease(), claimId(), 0, row.token(), waiter -> waiter.done(null));
-        ActiveRun run = new ActiveRun(name, row, lease(), hold);
-        active = run;
-        runTaken = false;
-        runDeadline = Long.MAX_VALUE;
-        options.maxRunTime().ifPresent(limit -> {
-            runDeadline = client.scheduler().now() + limit.toNanos();
-            hold.expireAt(runDeadline);
-            runAlarm = client.scheduler()
-                    .at(runDeadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
-        });
-        if (jobs.state.isRevoked(row.token())) {
-            hold.lose();
-        }
-        client.beginManagedTask();
-        starter.launch(run, thrown -> onTaskEnd(run, thrown));
-    }
-
-    /** Invalidates the active run, and ends it when its task returns or a second later. */
-    private void revokeRun(ActiveRun run, String because) {
-        if (runTaken) {
-            return;
-        }
-        runTaken = true;
-        LOG.warn("Interrupting {} with token {}: {}", run, run.token(), because);
-        run.hold().lose();
-        cancelRunAlarm();
-        runAlarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
-            LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
-            abandoned++;
-            end(run, "");
-        });
-        starter.interrupt();
-    }
-
-    private void cancelRunAlarm() {
-        if (runAlarm != null) {
-            runAlarm.cancel();
-            runAlarm = null;
-        }
-    }
-
-    /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
-    private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
-        String failure = thrown == null ? "" : describe(thrown);
-        try {
-            if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
-                LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
-            }
-        } finally {
-            client.runLocked(() -> {
-                if (run.equals(active)) {
-                    end(run, failure);
-                } else {
-                    abandoned--;
-                    advance();
-                }
-            });
-        }
-    }
-
-    private void end(ActiveRun run, String failure) {
-        active = null;
-        cancelRunAlarm();
-        client.endManagedTask();
-        boolean lost = runTaken || client.scheduler().now() >= runDeadline;
-        if (lost) {
-            run.hold().lose();
-        }
-        if (joined && run.lease().isValid()) {
+    private void onRunEnd(ActiveRun run, Outcome ofTask, String failure) {
+        if (membership == Membership.JOINED && run.lease().isValid()) {
             run.hold().invalidate();
-            Outcome outcome =
-                    overdue || lost ? Outcome.INTERRUPTED : failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+            Outcome outcome = mode == Mode.OVERDUE ? Outcome.INTERRUPTED : ofTask;
             JobCommand finish = new JobCommand.Finish(
                     claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
             finishing++;
@@ -408,40 +339,44 @@ public final class RunnerClient extends Claim {
         advance();
     }
 
-    /** Returns the start of an exception's text, without the unpaired surrogates that a codec would reject. */
-    private static String describe(Throwable thrown) {
-        String text;
-        try {
-            text = thrown.getClass().getName() + (thrown.getMessage() == null ? "" : ": " + thrown.getMessage());
-        } catch (RuntimeException | Error e) {
-            text = thrown.getClass().getName();
-        }
-        StringBuilder start = new StringBuilder();
-        text.substring(0, Math.min(text.length(), JobState.FAILURE_CHARS_MAX))
-                .codePoints()
-                .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
-                .map(point -> Character.isISOControl(point) ? ' ' : point)
-                .forEach(start::appendCodePoint);
-        return start.toString();
-    }
-
     // ---- Stopping
 
     /** Any thread. */
+    @Override
     public CompletableFuture<Void> stop() {
         client.runLocked(this::beginStop);
         return stopped.subscribe();
     }
 
+    /** Any thread, without the monitor. */
+    @Override
+    public void close() {
+        CompletableFuture<Void> done = stop();
+        if (supervisor.isCallersTask()) {
+            return;
+        }
+        try {
+            done.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Stopping a runner cannot fail", e);
+        }
+    }
+
+    private void stopIfNodeClosed() {
+        if (mode == Mode.SERVING && client.isClosed()) {
+            mode = Mode.STOPPING;
+        }
+    }
+
     private void beginStop() {
-        if (!stopping) {
-            stopping = true;
+        if (mode == Mode.SERVING) {
+            mode = Mode.STOPPING;
             stopAlarm = client.scheduler().after(options.stopTimeout().toNanos(), () -> {
-                overdue = true;
-                stopAlarm = client.scheduler().after(GIVE_UP_NANOS, this::giveUpWaiting);
-                if (active != null) {
-                    starter.interrupt();
-                }
+                mode = Mode.OVERDUE;
+                stopAlarm = client.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
+                supervisor.interrupt();
                 advance();
             });
             advance();
@@ -449,7 +384,7 @@ public final class RunnerClient extends Claim {
     }
 
     private void giveUpWaiting() {
-        if (active != null) {
+        if (!supervisor.isIdle()) {
             LOG.warn(
                     "The task of {} ignores its interrupt. No other run starts until it returns or its run is released",
                     JobState.named(name));
@@ -465,12 +400,11 @@ public final class RunnerClient extends Claim {
 
     private void leaveIfIdle() {
         // A start that is in flight may win, and leaving now would lose that occurrence.
-        boolean mayStart = step == Step.PROPOSING && joined && !overdue;
-        if (left || active != null || finishing > 0 || mayStart) {
+        boolean mayStart = step == Step.PROPOSING && membership == Membership.JOINED && mode != Mode.OVERDUE;
+        if (membership == Membership.LEFT || !supervisor.isIdle() || finishing > 0 || mayStart) {
             return;
         }
-        left = true;
-        joined = false;
+        membership = Membership.LEFT;
         jobs.remove(this);
         client.claims().withdraw(this, failure -> {
             if (stopAlarm != null) {

@@ -18,4 +18,9 @@ public interface TaskStarter {
 
     /** Asks the latest run to stop. The caller holds the client's monitor. */
     void interrupt();
+
+    /** Returns whether the calling thread executes the latest run, and so must not wait for it. Any thread. */
+    default boolean isCallersTask() {
+        return false;
+    }
 }

@@ -50,7 +50,8 @@ final class TaskThreads implements TaskStarter {
         }
     }
 
-    boolean isCallersTask() {
+    @Override
+    public boolean isCallersTask() {
         return Thread.currentThread().equals(thread);
     }
 }

@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
-import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -10,7 +9,6 @@ import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
-import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.queue.HandlerRun.Outcome;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.queue.ConsumerOptions;
@@ -51,6 +49,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     final ConsumerOptions options;
     final MessageHandler<T> handler;
     private final RecipeClient client;
+    private final Consumers consumers;
     private final int concurrency;
     private final HandlerThreads threads;
     private final Set<Take> takes = new LinkedHashSet<>();
@@ -63,16 +62,21 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     private boolean paused;
     private boolean stopping;
-    private boolean observing;
     private long nextWarningAt;
     private Scheduler.@Nullable Alarm stopAlarm;
 
     ConsumerLoop(
-            QueueRequests queue, Codec<T> codec, int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
+            Consumers consumers,
+            QueueRequests queue,
+            Codec<T> codec,
+            int concurrency,
+            ConsumerOptions options,
+            MessageHandler<T> handler) {
         if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
             throw new IllegalArgumentException("The concurrency of a consumer of " + queue.label() + " is "
                     + concurrency + ". Use 1 to " + CONCURRENCY_MAX);
         }
+        this.consumers = consumers;
         this.queue = queue;
         this.client = queue.client;
         this.codec = codec;
@@ -85,7 +89,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     QueueConsumer start() {
         client.runLocked(() -> {
-            client.requireOpen();
+            consumers.add(this);
             advance();
         });
         return this;
@@ -112,28 +116,12 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     /** Takes no further messages for a moment, so that a lasting failure does not cause a busy loop. */
     void pause(Throwable cause) {
-        // The node reports its closing only to claims, and this consumer may have none now.
-        threads.release();
         if (client.isClosed()) {
             finishStop();
         } else if (!paused) {
             paused = true;
             warn(cause);
             client.scheduler().after(RETRY_NANOS, this::resume);
-        }
-    }
-
-    /** For a handler that has outlived its claim. An observer cannot be removed, so the other cases do without. */
-    private void observeClosing() {
-        if (!observing) {
-            observing = true;
-            client.observe(new StateListener() {
-                @Override
-                public void onClose(NodeClosedException closed) {
-                    interruptHandlers();
-                    finishStop();
-                }
-            });
         }
     }
 
@@ -192,9 +180,6 @@ final class ConsumerLoop<T> implements QueueConsumer {
             if (run != null) {
                 pause(failure);
                 run.onDeliveryEnded();
-                if (run.isUndisturbed()) {
-                    observeClosing();
-                }
             } else if (QueueState.isBoundsConflict(failure)) {
                 queue.afterConflict(() -> {
                     if (takes.contains(this)) {
@@ -246,6 +231,11 @@ final class ConsumerLoop<T> implements QueueConsumer {
         advance();
     }
 
+    void onNodeClosed() {
+        interruptHandlers();
+        finishStop();
+    }
+
     private void interruptHandlers() {
         if (!runs.isEmpty()) {
             LOG.warn("A consumer of {} is closing, and interrupts {} handlers", queue.label(), runs.size());
@@ -259,6 +249,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
             stopAlarm.cancel();
         }
         threads.release();
+        consumers.remove(this);
         stopped.countDown();
         stopFutures.forEach(future -> future.decide(() -> future.complete(null)));
         stopFutures.clear();

@@ -71,10 +71,6 @@ final class HandlerRun<T> {
         return Thread.currentThread().equals(thread);
     }
 
-    boolean isUndisturbed() {
-        return aborted == null;
-    }
-
     // ---- The lease
 
     private void scheduleExtension() {

@@ -43,15 +43,23 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     private final RecipeClient client;
     private final QueueState queues;
+    private final Consumers consumers;
     private final String name;
     private final Codec<T> codec;
     private final QueueRequests requests;
     private final int maxKeys;
 
-    public QueueHandle(RecipeClient client, QueueState queues, String name, Codec<T> codec, QueueOptions options) {
+    public QueueHandle(
+            RecipeClient client,
+            QueueState queues,
+            Consumers consumers,
+            String name,
+            Codec<T> codec,
+            QueueOptions options) {
         Checks.require(Checks.name("name", name));
         this.client = client;
         this.queues = queues;
+        this.consumers = consumers;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
         this.requests = new QueueRequests(client, queues, name, options);
@@ -104,7 +112,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
-        return new ConsumerLoop<>(requests, codec, concurrency, options, handler).start();
+        return new ConsumerLoop<>(consumers, requests, codec, concurrency, options, handler).start();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.zab.spring.internal.method;
 
-import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.queue.QueueConsumer;
 import java.util.ArrayList;
@@ -113,13 +112,12 @@ public final class MethodLifecycle
         finish();
     }
 
-    /** Also ends what the application has started through {@link Zab}. A mere stop does not, as nothing could resume it. */
+    /** Also ends what the application has started itself. A mere stop does not, as nothing could resume it. */
     private void finish() {
         CompletableFuture<Void> methods = beginStop();
-        for (String name : context.getBeanFactory().getSingletonNames()) {
-            if (context.getBeanFactory().getSingleton(name) instanceof Zab zab) {
-                zab.finishBackgroundWork();
-            }
+        // After a failed refresh the bean may not exist, and getBean would start a node.
+        if (context.getBeanFactory().getSingleton(recipesBean) instanceof Coordination recipes) {
+            recipes.finishBackgroundWork();
         }
         methods.join();
     }

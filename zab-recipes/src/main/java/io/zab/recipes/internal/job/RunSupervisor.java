@@ -1,0 +1,193 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobStatus.Outcome;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the runs that one runner wins. It revokes a run at its maximum run time or after a forced release, and
+ * abandons a task that then ignores its interrupt. Unless a method says otherwise, it runs under the client's monitor.
+ */
+final class RunSupervisor {
+    /** How long an interrupted task has to return. */
+    static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    interface EndListener {
+        /** Called once per run, when its task has returned or was abandoned. The failure is empty if it threw nothing. */
+        void onRunEnd(ActiveRun run, Outcome outcome, String failure);
+    }
+
+    private final RecipeClient client;
+    private final JobState state;
+    private final String name;
+    private final JobOptions options;
+    private final TaskStarter starter;
+    private final EndListener listener;
+    private final Runnable onAbandonedTaskEnd;
+    private @Nullable ActiveRun active;
+    /** Revokes the active run at its deadline, and then ends the wait for its task. */
+    private Scheduler.@Nullable Alarm alarm;
+
+    private long deadline;
+    private boolean revoked;
+    private long lastToken;
+    private int abandonedTasks;
+
+    RunSupervisor(
+            Jobs jobs,
+            String name,
+            JobOptions options,
+            TaskStarter starter,
+            EndListener listener,
+            Runnable onAbandonedTaskEnd) {
+        this.client = jobs.client;
+        this.state = jobs.state;
+        this.name = name;
+        this.options = options;
+        this.starter = starter;
+        this.listener = listener;
+        this.onAbandonedTaskEnd = onAbandonedTaskEnd;
+    }
+
+    boolean isIdle() {
+        return active == null;
+    }
+
+    /** Returns the number of tasks that are still executing although their runs have ended. */
+    int abandonedTasks() {
+        return abandonedTasks;
+    }
+
+    /** Any thread. */
+    boolean isCallersTask() {
+        return starter.isCallersTask();
+    }
+
+    /** Begins the job's current run if this runner has just won it, and revokes a run that was released by force. */
+    void follow(JobRow.Run current, ClaimId runner, Lease lease) {
+        if (current.runner().equals(runner) && current.token() != lastToken) {
+            begin(current, lease);
+        }
+        // A snapshot may have skipped from before the revocation to after the run's end.
+        if (active != null && (active.token() != current.token() || state.isRevoked(current.token()))) {
+            revokeRun(active, "it was released by force");
+        }
+    }
+
+    void onClaimLost() {
+        if (active != null) {
+            active.hold().lose();
+            starter.interrupt();
+        }
+    }
+
+    /** Interrupts the active run's task. The run stays valid. */
+    void interrupt() {
+        if (active != null) {
+            starter.interrupt();
+        }
+    }
+
+    private void begin(JobRow.Run row, Lease lease) {
+        lastToken = row.token();
+        SessionHold hold = new SessionHold(client, lease, row.runner(), 0, row.token(), waiter -> waiter.done(null));
+        ActiveRun run = new ActiveRun(name, row, lease, hold);
+        active = run;
+        revoked = false;
+        deadline = Long.MAX_VALUE;
+        options.maxRunTime().ifPresent(limit -> {
+            deadline = client.scheduler().now() + limit.toNanos();
+            hold.expireAt(deadline);
+            alarm = client.scheduler()
+                    .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
+        });
+        if (state.isRevoked(row.token())) {
+            hold.lose();
+        }
+        client.beginManagedTask();
+        starter.launch(run, thrown -> onTaskEnd(run, thrown));
+    }
+
+    /** Invalidates the active run, and ends it when its task returns or a second later. */
+    private void revokeRun(ActiveRun run, String because) {
+        if (revoked) {
+            return;
+        }
+        revoked = true;
+        LOG.warn("Interrupting {} with token {}: {}", run, run.token(), because);
+        run.hold().lose();
+        cancelAlarm();
+        alarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
+            LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
+            abandonedTasks++;
+            end(run, "");
+        });
+        starter.interrupt();
+    }
+
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel();
+            alarm = null;
+        }
+    }
+
+    /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
+    private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
+        String failure = thrown == null ? "" : describe(thrown);
+        try {
+            if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
+                LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
+            }
+        } finally {
+            client.runLocked(() -> {
+                if (run.equals(active)) {
+                    end(run, failure);
+                } else {
+                    abandonedTasks--;
+                    onAbandonedTaskEnd.run();
+                }
+            });
+        }
+    }
+
+    private void end(ActiveRun run, String failure) {
+        active = null;
+        cancelAlarm();
+        client.endManagedTask();
+        Outcome outcome = failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+        if (revoked || client.scheduler().now() >= deadline) {
+            run.hold().lose();
+            outcome = Outcome.INTERRUPTED;
+        }
+        listener.onRunEnd(run, outcome, failure);
+    }
+
+    /** Returns the start of an exception's text, without the unpaired surrogates that a codec would reject. */
+    static String describe(Throwable thrown) {
+        String text;
+        try {
+            text = thrown.getClass().getName() + (thrown.getMessage() == null ? "" : ": " + thrown.getMessage());
+        } catch (RuntimeException | Error e) {
+            text = thrown.getClass().getName();
+        }
+        StringBuilder start = new StringBuilder();
+        text.substring(0, Math.min(text.length(), JobState.FAILURE_CHARS_MAX))
+                .codePoints()
+                .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
+                .map(point -> Character.isISOControl(point) ? ' ' : point)
+                .forEach(start::appendCodePoint);
+        return start.toString();
+    }
+}

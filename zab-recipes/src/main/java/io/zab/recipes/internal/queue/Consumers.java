@@ -1,0 +1,42 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.NodeClosedException;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.queue.QueueConsumer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The consumers of one node that have not finished stopping. All methods run under the client's monitor. */
+public final class Consumers implements StateListener {
+    private final RecipeClient client;
+    private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
+
+    public Consumers(RecipeClient client) {
+        this.client = client;
+        client.observe(this);
+    }
+
+    public List<QueueConsumer> all() {
+        return List.copyOf(running);
+    }
+
+    void add(ConsumerLoop<?> consumer) {
+        client.requireOpen();
+        running.add(consumer);
+    }
+
+    void remove(ConsumerLoop<?> consumer) {
+        // A closing node fails the claims first. The consumer stays for onClose, as a handler may have no claim.
+        if (!client.isClosed()) {
+            running.remove(consumer);
+        }
+    }
+
+    @Override
+    public void onClose(NodeClosedException closed) {
+        running.forEach(ConsumerLoop::onNodeClosed);
+        running.clear();
+    }
+}
