@@ -246,7 +246,7 @@
           <version>3.9.0</version>
           <executions>
             <execution>
-              <!-- Lists the module's runtime jars. A test limits their number and size. -->
+              <!-- Lists the module's runtime jars. Tests check their number, size and licences. -->
               <id>runtime-classpath</id>
               <phase>generate-test-resources</phase>
               <goals>
@@ -311,6 +311,10 @@
                       <exclude>META-INF/INDEX.LIST</exclude>
                       <exclude>META-INF/maven/**</exclude>
                       <exclude>META-INF/MANIFEST.MF</exclude>
+                      <!-- These would overwrite each other. zab-server's THIRD-PARTY.txt gives every library's licence. -->
+                      <exclude>META-INF/LICENSE</exclude>
+                      <exclude>META-INF/LICENSE.txt</exclude>
+                      <exclude>META-INF/DEPENDENCIES</exclude>
                     </excludes>
                   </filter>
                 </filters>
@@ -328,9 +332,15 @@
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>META-INF/io.netty.versions.properties</resource>
                   </transformer>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                    <projectName>zab</projectName>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                    <resource>META-INF/LICENSE</resource>
+                    <file>${project.basedir}/../LICENSE</file>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/NOTICE.txt</resource>
                   </transformer>
                 </transformers>
               </configuration>
