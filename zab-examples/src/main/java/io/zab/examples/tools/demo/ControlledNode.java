@@ -206,7 +206,7 @@ final class ControlledNode {
         become(State.RESTARTING);
         try {
             if (process.alive()) {
-                report("SHUT_DOWN", "is asked to shut down with SIGTERM");
+                report("SHUT_DOWN", "is asked to shut down");
                 process.resume();
                 shutDown();
                 report("ENDED", "has shut down");

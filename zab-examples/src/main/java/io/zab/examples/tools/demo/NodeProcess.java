@@ -171,13 +171,28 @@ final class NodeProcess {
     void close() throws InterruptedException {
         closing = true;
         Process running = process;
-        if (running != null) {
-            signalled.putIfAbsent(running.pid(), Instant.now());
+        if (running == null) {
+            return;
         }
-        // Process.destroy() would also close stdin, which the node takes as a second request to stop.
-        if (running != null && running.toHandle().destroy() && !running.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        signalled.putIfAbsent(running.pid(), Instant.now());
+        requestShutdown(running);
+        if (!running.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
             throw new DemoFailed("Node " + id + " is still running " + CLOSE_SECONDS
-                    + " s after SIGTERM. The end of its log:" + System.lineSeparator() + lastWords());
+                    + " s after the request to shut down. The end of its log:" + System.lineSeparator() + lastWords());
+        }
+    }
+
+    private void requestShutdown(Process running) {
+        if (running.supportsNormalTermination()) {
+            // Process.destroy() would also close stdin, which the node takes as a second request to stop.
+            running.toHandle().destroy();
+            return;
+        }
+        // Windows has no SIGTERM, and destroy() kills the process there.
+        try {
+            running.getOutputStream().close();
+        } catch (IOException e) {
+            LOG.warn("could not ask node {} to shut down: {}", id, e.toString());
         }
     }
 

@@ -36,7 +36,7 @@ final class RollingRestarts {
         NodeView leader = cluster.awaitAllReady(ready);
         boolean ofLeader = number % 2 == 1;
         NodeProcess node = ofLeader ? cluster.node(leader.id()) : other(leader.id(), number / 2);
-        out.accept("restart " + number + " of " + of + ": SIGTERM to node " + node.id()
+        out.accept("restart " + number + " of " + of + ": graceful shutdown of node " + node.id()
                 + (ofLeader ? ", the leader of epoch " : "; node " + leader.id() + " leads epoch ") + leader.epoch());
         Instant began = Instant.now();
         pause.begin();

@@ -28,6 +28,10 @@ final class Suspension {
      * @throws IOException if there is no POSIX shell, or the signal cannot be sent
      */
     static Suspension of(Process process) throws IOException, InterruptedException {
+        if (!process.supportsNormalTermination()) {
+            throw new IOException("Pausing a node needs sh and SIGSTOP, which Windows lacks."
+                    + " Kill or restart the node instead, or run the demo in WSL");
+        }
         Process shell = new ProcessBuilder("sh", "-c", SCRIPT, "sh", Long.toString(process.pid()))
                 .redirectErrorStream(true)
                 .start();

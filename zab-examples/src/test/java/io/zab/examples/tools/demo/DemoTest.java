@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a minimal demo with real processes, sockets and disks. */
@@ -44,7 +42,6 @@ class DemoTest {
 
     @Test
     @Tag("long")
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM")
     void aRollingRestartFailsNoRequest(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         DemoResult result = Demo.execute(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);
@@ -56,7 +53,7 @@ class DemoTest {
         assertThat(summary.restarts().leaderPauseMillis()).hasSize(2);
         assertThat(summary.restarts().otherPauseMillis()).hasSize(1);
         assertThat(output)
-                .contains("SIGTERM", "is named the next leader", "writes paused for")
+                .contains("graceful shutdown of node", "is named the next leader", "writes paused for")
                 .doesNotContain("has the votes");
     }
 }
