@@ -14,7 +14,7 @@
  *   admin     /status, /health, /metrics, /members, /leader and /backup
  *   recipes   /locks, /queues, /config and /work
  *   kv        the key-value state machine; /kv, /dump and /entries
- *   access    tokens, the rights that each route needs, and the HTTPS keys
+ *   access    tokens, their rights, and the HTTPS keys
  *   http      the HTTP server, which knows no route
  *   json      reads and writes JSON
  * </pre>

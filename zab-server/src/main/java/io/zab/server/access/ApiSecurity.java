@@ -3,9 +3,11 @@ package io.zab.server.access;
 import io.zab.server.http.Gate;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
+import io.zab.server.http.Route;
 import io.zab.server.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
@@ -70,11 +72,11 @@ public final class ApiSecurity implements Gate, AutoCloseable {
 
     /** With HTTPS, only the health routes answer plain HTTP, so that probes need no certificate. */
     @Override
-    public Decision check(Request request) {
+    public Decision check(Request request, List<Route> table) {
         if (certificate != null && !request.isSecure() && !request.path().startsWith("/health/")) {
             return Decision.rejected(Response.refused(request, 403, "This node serves HTTPS. Use an https:// address"));
         }
-        return tokenGate.check(request);
+        return tokenGate.check(request, table);
     }
 
     /** Returns the member {@code api} of the node's status. */

@@ -1,10 +1,10 @@
 package io.zab.server.access;
 
-import io.zab.server.access.RouteRights.Need;
-import io.zab.server.access.RouteRights.Rule;
 import io.zab.server.http.Gate;
+import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
+import io.zab.server.http.Route;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -23,11 +23,12 @@ final class TokenGate implements Gate {
     }
 
     @Override
-    public Decision check(Request request) {
-        List<Rule> rules = RouteRights.of(request.path());
-        Need need = rules.stream()
-                .filter(rule -> rule.methods().contains(request.method()))
-                .map(Rule::need)
+    public Decision check(Request request, List<Route> table) {
+        List<Route> routes =
+                table.stream().filter(route -> route.matches(request.path())).toList();
+        Need need = routes.stream()
+                .filter(route -> route.method().equals(request.method()))
+                .map(Route::need)
                 .findFirst()
                 .orElse(null);
         if (need == Need.NOTHING) {
@@ -43,21 +44,31 @@ final class TokenGate implements Gate {
             return challenge(request, 401, "invalid_token", "The token is not in this node's token file");
         }
         if (need == null) {
-            return Decision.rejected(unlisted(request, rules));
+            return Decision.rejected(unlisted(request, routes));
         }
-        if (!need.isMetBy.test(rights)) {
-            return challenge(request, 403, "insufficient_scope", "This request needs a token with " + need.text);
+        if (!isMet(need, rights)) {
+            return challenge(request, 403, "insufficient_scope", "This request needs a token with " + need.describe());
         }
         return new Decision(null, rights.contains(Right.ADMIN));
     }
 
-    private static Response unlisted(Request request, List<Rule> rules) {
-        if (rules.isEmpty()) {
+    private static boolean isMet(Need need, Set<Right> rights) {
+        return switch (need) {
+            case NOTHING -> true;
+            case READ -> rights.contains(Right.READ);
+            case WRITE -> rights.contains(Right.WRITE);
+            case ADMIN -> rights.contains(Right.ADMIN);
+            case READ_OR_ADMIN -> rights.contains(Right.READ) || rights.contains(Right.ADMIN);
+            case READ_AND_WRITE -> rights.contains(Right.READ) && rights.contains(Right.WRITE);
+        };
+    }
+
+    private static Response unlisted(Request request, List<Route> routes) {
+        if (routes.isEmpty()) {
             return Response.refused(request, 404, "Unknown path " + request.path());
         }
         return Response.wrongMethod(
-                request.method(),
-                rules.stream().flatMap(rule -> rule.methods().stream()).collect(Collectors.joining(", ")));
+                request.method(), routes.stream().map(Route::method).collect(Collectors.joining(", ")));
     }
 
     /** The codes are those of RFC 6750. */

@@ -2,8 +2,11 @@ package io.zab.server.admin;
 
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import io.zab.server.http.Routes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * {@code POST /backup}: streams a backup to the client. The node writes it to a temporary file of its own choice first,
  * so that a slow client does not keep a view of the state in memory. One backup runs at a time.
  */
-public final class BackupRoute {
+public final class BackupRoute implements RouteTable {
     public static final String PATH = "/backup";
 
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.BackupRoute");
@@ -41,15 +45,16 @@ public final class BackupRoute {
         this.temporaryDirectory = temporaryDirectory;
     }
 
-    /** Returns the route, guarded by {@link AdminGuard}. */
     public static Routes of(ZabNode node, Path temporaryDirectory) {
-        return AdminGuard.protect(PATH, new BackupRoute(node, temporaryDirectory)::handle);
+        return new BackupRoute(node, temporaryDirectory);
     }
 
-    private CompletableFuture<Response> handle(Request request, Executor threads) {
-        if (!request.method().equals("POST")) {
-            return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "POST"));
-        }
+    @Override
+    public List<Route> table() {
+        return List.of(new Route("POST", PATH, Need.ADMIN, this::backup));
+    }
+
+    private CompletableFuture<Response> backup(Request request, Executor threads) {
         if (request.query().keySet().stream().anyMatch(name -> !name.equals("timeout") && !name.isEmpty())) {
             return refuse(400, "The only parameter is timeout. The backup is the body of the response");
         }

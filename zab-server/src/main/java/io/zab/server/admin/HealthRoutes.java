@@ -2,6 +2,7 @@ package io.zab.server.admin;
 
 import io.zab.NodeHealth;
 import io.zab.ZabNode;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import io.zab.server.json.Json;
@@ -18,7 +19,7 @@ public final class HealthRoutes {
     }
 
     private static Routes route(ZabNode node, String path, Function<NodeHealth, NodeHealth.Check> select) {
-        return Routes.get(path, request -> {
+        return Routes.get(path, Need.NOTHING, request -> {
             NodeHealth.Check check = select.apply(node.health());
             return Response.json(check.ok() ? 200 : 503, Json.object("ok", check.ok(), "reason", check.reason()));
         });

@@ -5,21 +5,22 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.ZabException;
 import io.zab.ZabNode;
+import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /leader} transfers the leadership. {@link AdminGuard} protects it. */
-public final class LeaderRoute implements Routes {
+/** {@code POST /leader} transfers the leadership. */
+public final class LeaderRoute implements RouteTable {
     public static final String PATH = "/leader";
 
     private final ZabNode node;
@@ -35,16 +36,11 @@ public final class LeaderRoute implements Routes {
     }
 
     @Override
-    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        if (!request.path().equals(PATH)) {
-            return null;
-        }
-        Response rejection = request.method().equals("POST")
-                ? AdminGuard.check(request)
-                : Response.wrongMethod(request.method(), "POST");
-        if (rejection != null) {
-            return CompletableFuture.completedFuture(rejection);
-        }
+    public List<Route> table() {
+        return List.of(new Route("POST", PATH, Need.ADMIN, (request, threads) -> post(request)));
+    }
+
+    private CompletableFuture<Response> post(Request request) {
         try {
             return transfer(target(request), request.timeout());
         } catch (IllegalArgumentException e) {

@@ -7,9 +7,11 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -20,11 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /members} lists the voters and observers. {@code POST /members} changes the voters. */
-public final class MembersRoute implements Routes {
+public final class MembersRoute implements RouteTable {
     public static final String PATH = "/members";
 
     private static final List<String> PARAMETERS = List.of("add", "remove", "settingsUpdated", "timeout");
@@ -35,7 +36,7 @@ public final class MembersRoute implements Routes {
     private final boolean dynamic;
 
     /**
-     * Creates the route. {@link AdminGuard} protects changes.
+     * Creates the route.
      *
      * @param dynamic whether the node runs at feature level 2; otherwise it refuses changes in every role
      */
@@ -51,15 +52,14 @@ public final class MembersRoute implements Routes {
     }
 
     @Override
-    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        if (!request.path().equals(PATH)) {
-            return null;
-        }
-        return switch (request.method()) {
-            case "GET" -> CompletableFuture.completedFuture(list(request));
-            case "POST" -> change(request);
-            default -> CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "GET, POST"));
-        };
+    public List<Route> table() {
+        return List.of(
+                new Route(
+                        "GET",
+                        PATH,
+                        Need.READ_OR_ADMIN,
+                        (request, threads) -> CompletableFuture.completedFuture(list(request))),
+                new Route("POST", PATH, Need.ADMIN, (request, threads) -> change(request)));
     }
 
     private Response list(Request request) {
@@ -70,10 +70,6 @@ public final class MembersRoute implements Routes {
     }
 
     private CompletableFuture<Response> change(Request request) {
-        Response rejection = AdminGuard.check(request);
-        if (rejection != null) {
-            return CompletableFuture.completedFuture(rejection);
-        }
         VoterChange change;
         Duration timeout;
         try {

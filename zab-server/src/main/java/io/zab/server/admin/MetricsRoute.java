@@ -11,16 +11,16 @@ import io.zab.NodeStatus;
 import io.zab.ZabNode;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.server.http.HttpServer;
-import io.zab.server.http.Request;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /metrics} in Prometheus's text format. */
-public final class MetricsRoute implements Routes {
+public final class MetricsRoute implements RouteTable {
     private static final String PATH = "/metrics";
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -69,13 +69,11 @@ public final class MetricsRoute implements Routes {
     }
 
     @Override
-    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        if (!request.path().equals(PATH)) {
-            return null;
-        }
-        if (!request.method().equals("GET")) {
-            return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "GET"));
-        }
+    public List<Route> table() {
+        return List.of(new Route("GET", PATH, Need.READ_OR_ADMIN, (request, threads) -> scrape()));
+    }
+
+    private CompletableFuture<Response> scrape() {
         return registry.thenApply(
                 meters -> Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8)));
     }

@@ -2,6 +2,7 @@ package io.zab.server.admin;
 
 import io.zab.PeerId;
 import io.zab.ZabNode;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import io.zab.server.json.Json;
@@ -21,7 +22,7 @@ public final class StatusRoute {
     /** Returns the route with the member {@code api}, which describes the security of the HTTP API. */
     public static Routes of(
             ZabNode node, Supplier<SecurityStatus> security, Supplier<Map<String, @Nullable Object>> api) {
-        return Routes.get("/status", request -> {
+        return Routes.get("/status", Need.READ_OR_ADMIN, request -> {
             Map<String, @Nullable Object> status = StatusJson.of(node.status());
             status.put("clusterId", node.admin().clusterId());
             status.put("security", json(security.get()));

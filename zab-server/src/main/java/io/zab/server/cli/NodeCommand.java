@@ -7,7 +7,6 @@ import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.server.access.ApiSecurity;
-import io.zab.server.admin.AdminGuard;
 import io.zab.server.http.Routes;
 import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvRoutes;
@@ -152,11 +151,7 @@ final class NodeCommand extends ServingCommand {
             events.started(id.get());
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             runtime.closeLast("the recipe routes", Duration.ofMillis(50), recipes::close);
-            Routes routes = new KvRoutes(node, store)
-                    .or(AdminGuard.before("DELETE", "/holds/"))
-                    .or(guardJobRuns())
-                    .or(recipes)
-                    .or(new UnknownPathRoute());
+            Routes routes = new KvRoutes(node, store).or(recipes).or(new UnknownPathRoute());
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
                     membership.isDynamic(),
@@ -194,13 +189,5 @@ final class NodeCommand extends ServingCommand {
                     ExitStatus.FAILED,
                     "Cannot write to " + e.getMessage() + ". Choose another file with --ownership-log");
         }
-    }
-
-    /** Releasing a job's run needs the right to administer. Removing the job, whose path ends at its name, does not. */
-    private static Routes guardJobRuns() {
-        String prefix = "/jobs/";
-        Routes guard = AdminGuard.before("DELETE", prefix);
-        return (request, threads) ->
-                request.path().indexOf('/', prefix.length()) < 0 ? null : guard.handle(request, threads);
     }
 }

@@ -80,7 +80,7 @@ final class Exchanges {
     }
 
     Gate.Decision check(Request request) {
-        return gate.check(request);
+        return gate.check(request, routes.table());
     }
 
     int bodyBytesMax(String path) {

@@ -1,12 +1,13 @@
 package io.zab.server.http;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a request may reach the routes. It runs before the body is read or any memory is reserved. */
 @FunctionalInterface
 public interface Gate {
     /** Admits every request. */
-    Gate OPEN = request -> Decision.ADMITTED;
+    Gate OPEN = (request, table) -> Decision.ADMITTED;
 
     /**
      * The result of a check.
@@ -22,6 +23,6 @@ public interface Gate {
         }
     }
 
-    /** Checks a request that has no body yet, without blocking. */
-    Decision check(Request request);
+    /** Checks a request that has no body yet against the served routes, without blocking. */
+    Decision check(Request request, List<Route> table);
 }

@@ -1,8 +1,10 @@
 package io.zab.server.http;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes that a {@link HttpServer} serves. Combine them with {@link #or}. */
@@ -23,6 +25,11 @@ public interface Routes {
     @Nullable
     CompletableFuture<Response> handle(Request request, Executor threads);
 
+    /** Returns the declared routes. A node with tokens serves no others. */
+    default List<Route> table() {
+        return List.of();
+    }
+
     /** Returns the longest request body for a path. The server answers 413 to a longer one. */
     default int bodyBytesMax(String path) {
         return BODY_BYTES_MAX;
@@ -37,17 +44,13 @@ public interface Routes {
     }
 
     /** Returns a route that answers {@code GET} and {@code HEAD} for one path. The handler must not block. */
-    static Routes get(String path, Function<Request, Response> handler) {
-        return new Routes() {
+    static Routes get(String path, Need need, Function<Request, Response> handler) {
+        List<Route> table = List.of(new Route(
+                "GET", path, need, (request, threads) -> CompletableFuture.completedFuture(handler.apply(request))));
+        return new RouteTable() {
             @Override
-            public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-                if (!request.path().equals(path)) {
-                    return null;
-                }
-                return CompletableFuture.completedFuture(
-                        request.method().equals("GET")
-                                ? handler.apply(request)
-                                : Response.wrongMethod(request.method(), "GET"));
+            public List<Route> table() {
+                return table;
             }
 
             @Override
@@ -60,7 +63,14 @@ public interface Routes {
     /** Returns routes that try these first, and then {@code next}. */
     default Routes or(Routes next) {
         Routes first = this;
+        List<Route> both =
+                Stream.concat(table().stream(), next.table().stream()).toList();
         return new Routes() {
+            @Override
+            public List<Route> table() {
+                return both;
+            }
+
             @Override
             public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
                 CompletableFuture<Response> reply = first.handle(request, threads);

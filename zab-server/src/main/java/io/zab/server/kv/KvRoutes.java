@@ -1,11 +1,14 @@
 package io.zab.server.kv;
 
 import io.zab.ZabNode;
+import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,11 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code /kv/{key}}, {@code /dump} and {@code /entries}. A write is a proposal, and a read is linearizable
  * unless {@code local=true}. Thread-safe.
  */
-public final class KvRoutes implements Routes {
+public final class KvRoutes implements RouteTable {
     private static final String KV = "/kv/";
 
     private final ZabNode node;
     private final KvStore store;
+    private final List<Route> table = List.of(
+            new Route("GET", "/kv/{key}", Need.READ, (request, threads) -> get(key(request), request)),
+            new Route("PUT", "/kv/{key}", Need.WRITE, this::put),
+            new Route("DELETE", "/kv/{key}", Need.WRITE, this::delete),
+            new Route("GET", "/dump", Need.READ, this::dump),
+            new Route("GET", "/entries", Need.READ, (request, threads) -> entries(request)));
 
     public KvRoutes(ZabNode node, KvStore store) {
         this.node = node;
@@ -27,14 +36,16 @@ public final class KvRoutes implements Routes {
     }
 
     @Override
+    public List<Route> table() {
+        return table;
+    }
+
+    @Override
     public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        String path = request.path();
-        if (!path.startsWith(KV) && !path.equals("/dump") && !path.equals("/entries")) {
-            return null;
-        }
         boolean write = request.method().equals("PUT") || request.method().equals("DELETE");
         try {
-            return route(request, threads).exceptionally(thrown -> Response.failure(thrown, write));
+            CompletableFuture<Response> reply = RouteTable.super.handle(request, threads);
+            return reply == null ? null : reply.exceptionally(thrown -> Response.failure(thrown, write));
         } catch (IllegalArgumentException e) {
             String error = String.valueOf(e.getMessage());
             return now(write ? Response.refusedWrite(400, error) : Response.error(400, error));
@@ -46,26 +57,25 @@ public final class KvRoutes implements Routes {
         return KvCommand.VALUE_BYTES_MAX;
     }
 
-    private CompletableFuture<Response> route(Request request, Executor threads) {
-        if (request.path().startsWith(KV)) {
-            String key = Keys.decode(request.path().substring(KV.length()));
-            return switch (request.method()) {
-                case "GET" -> get(key, request);
-                case "PUT" -> new KvWrite(node, store, key, request, threads).put(request.body());
-                case "DELETE" -> new KvWrite(node, store, key, request, threads).delete();
-                default -> now(Response.wrongMethod(request.method(), "GET, PUT, DELETE"));
-            };
-        }
-        if (!request.method().equals("GET")) {
-            return now(Response.wrongMethod(request.method(), "GET"));
-        }
-        return request.path().equals("/dump")
-                ? state(request).thenApplyAsync(state -> Response.json(200, dump(state)), threads)
-                : state(request).thenApply(KvRoutes::entries);
+    private static String key(Request request) {
+        return Keys.decode(request.path().substring(KV.length()));
     }
 
-    private static Response entries(KvState state) {
-        return new Response(200, "application/x-ndjson", Map.of(), new EntryLines(state));
+    private CompletableFuture<Response> put(Request request, Executor threads) {
+        return new KvWrite(node, store, key(request), request, threads).put(request.body());
+    }
+
+    private CompletableFuture<Response> delete(Request request, Executor threads) {
+        return new KvWrite(node, store, key(request), request, threads).delete();
+    }
+
+    private CompletableFuture<Response> dump(Request request, Executor threads) {
+        return state(request).thenApplyAsync(state -> Response.json(200, summary(state)), threads);
+    }
+
+    private CompletableFuture<Response> entries(Request request) {
+        return state(request)
+                .thenApply(state -> new Response(200, "application/x-ndjson", Map.of(), new EntryLines(state)));
     }
 
     private CompletableFuture<Response> get(String key, Request request) {
@@ -84,7 +94,7 @@ public final class KvRoutes implements Routes {
         return request.local() ? CompletableFuture.completedFuture(store.state()) : node.read(store::state, timeout);
     }
 
-    private static Map<String, ?> dump(KvState state) {
+    private static Map<String, ?> summary(KvState state) {
         return Json.object("zxid", state.zxid(), "entries", state.entries(), "sha256", state.sha256());
     }
 

@@ -1,23 +1,23 @@
 package io.zab.server.page;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.zab.server.http.Request;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Serves the page at {@code /}, and its assets and data under {@code /live/}. */
-public final class PageRoutes implements Routes {
+public final class PageRoutes implements RouteTable {
     /** The path of the {@link PageState}. */
     public static final String STATE = "/live/state";
 
@@ -33,14 +33,15 @@ public final class PageRoutes implements Routes {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
 
-    private final Map<String, Supplier<Response>> replies = new HashMap<>();
+    private final List<Route> table = new ArrayList<>();
 
     /** Creates routes that serve each of {@code documents} as JSON at its path. The page loads {@link #STATE} and {@link MemberReport#PATH}. */
     public PageRoutes(Map<String, Supplier<Record>> documents) {
-        documents.forEach((path, document) -> replies.put(path, () -> json(document.get())));
-        replies.put("/", () -> asset("index.html"));
-        replies.put("/live/uplot.js", () -> asset(UPLOT + "uPlot.iife.min.js"));
-        replies.put("/live/uplot.css", () -> asset(UPLOT + "uPlot.min.css"));
+        documents.forEach((path, document) -> add(path, Need.READ, () -> json(document.get())));
+        // The page's files hold no data, and it needs them to ask for a token.
+        add("/", Need.NOTHING, () -> asset("index.html"));
+        add("/live/uplot.js", Need.NOTHING, () -> asset(UPLOT + "uPlot.iife.min.js"));
+        add("/live/uplot.css", Need.NOTHING, () -> asset(UPLOT + "uPlot.min.css"));
         List.of(
                         "icon.svg",
                         "page.css",
@@ -53,23 +54,24 @@ public final class PageRoutes implements Routes {
                         "failover.js",
                         "recipes.js",
                         "zookeeper.js")
-                .forEach(name -> replies.put("/live/" + name, () -> asset(name)));
+                .forEach(name -> add("/live/" + name, Need.NOTHING, () -> asset(name)));
     }
 
     @Override
     public boolean needsQuorum(String path) {
-        return !replies.containsKey(path);
+        return table.stream().noneMatch(route -> route.matches(path));
     }
 
     @Override
-    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        Supplier<Response> reply = replies.get(request.path());
-        if (reply == null) {
-            return null;
-        }
-        if (!request.method().equals("GET")) {
-            return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "GET"));
-        }
+    public List<Route> table() {
+        return table;
+    }
+
+    private void add(String path, Need need, Supplier<Response> reply) {
+        table.add(new Route("GET", path, need, (request, threads) -> serve(reply, threads)));
+    }
+
+    private static CompletableFuture<Response> serve(Supplier<Response> reply, Executor threads) {
         return CompletableFuture.supplyAsync(reply, threads)
                 .exceptionally(thrown -> Response.failure(thrown, false))
                 .thenApply(built -> built.withHeader("Cache-Control", "no-store")

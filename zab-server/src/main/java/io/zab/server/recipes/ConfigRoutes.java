@@ -7,8 +7,10 @@ import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,18 +33,18 @@ final class ConfigRoutes {
         this.polls = polls;
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("GET", "/config/keys/{key}", this::get),
-                Route.of("PUT", "/config/keys/{key}", this::put),
-                Route.of("DELETE", "/config/keys/{key}", this::delete),
-                Route.of("GET", "/config/keys", this::list),
-                Route.of("GET", "/config/history/{key}", this::history),
-                Route.of("POST", "/config/rollback/{key}", this::rollback),
-                Route.of("GET", "/config/watch", this::watch));
+                RecipeRoute.of("GET", "/config/keys/{key}", Need.READ, this::get),
+                RecipeRoute.of("PUT", "/config/keys/{key}", Need.WRITE, this::put),
+                RecipeRoute.of("DELETE", "/config/keys/{key}", Need.WRITE, this::delete),
+                RecipeRoute.of("GET", "/config/keys", Need.READ, this::list),
+                RecipeRoute.of("GET", "/config/history/{key}", Need.READ, this::history),
+                RecipeRoute.of("POST", "/config/rollback/{key}", Need.WRITE, this::rollback),
+                RecipeRoute.of("GET", "/config/watch", Need.READ, this::watch));
     }
 
-    private Route.Action get(Call call) {
+    private Action get(Call call) {
         String key = call.name(0, "key");
         return () -> call.inTime(config.get(key))
                 .thenApplyAsync(
@@ -60,13 +62,13 @@ final class ConfigRoutes {
         return key;
     }
 
-    private Route.Action put(Call call) {
+    private Action put(Call call) {
         String key = writableKey(call);
         Txn txn = conditional(call, key).put(key, call.body());
         return () -> commit(call, txn).thenApply(result -> Call.ok("revision", Json.large(result.revision())));
     }
 
-    private Route.Action delete(Call call) {
+    private Action delete(Call call) {
         String key = writableKey(call);
         Txn txn = conditional(call, key).delete(key);
         return () -> commit(call, txn).thenApply(result -> Call.ok("existed", result.revision() != 0));
@@ -86,7 +88,7 @@ final class ConfigRoutes {
         });
     }
 
-    private Route.Action list(Call call) {
+    private Action list(Call call) {
         String prefix = call.text("prefix");
         String after = call.text("after");
         int max = (int) call.number("max", Values.PAGE_ENTRIES_MAX, 1, Values.PAGE_ENTRIES_MAX);
@@ -99,13 +101,13 @@ final class ConfigRoutes {
                         call.threads());
     }
 
-    private Route.Action history(Call call) {
+    private Action history(Call call) {
         String key = call.name(0, "key");
         return () -> call.inTime(config.history(key))
                 .thenApplyAsync(versions -> Call.ok("entries", json(versions)), call.threads());
     }
 
-    private Route.Action rollback(Call call) {
+    private Action rollback(Call call) {
         String key = writableKey(call);
         long to = call.number("to", ABSENT, 1, Long.MAX_VALUE);
         if (to == ABSENT) {
@@ -123,7 +125,7 @@ final class ConfigRoutes {
     }
 
     /** Responds with the first event after a revision. The client keeps the cursor, so nothing outlives the request. */
-    private Route.Action watch(Call call) {
+    private Action watch(Call call) {
         String prefix = call.text("prefix");
         long after = call.number("after", ABSENT, 0, Long.MAX_VALUE);
         Duration wait = call.millis("wait", WAIT_DEFAULT_MILLIS, WAIT_MIN_MILLIS, LongPolls.WAIT_MAX_MILLIS);

@@ -4,7 +4,9 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.lock.Holder;
 import io.zab.recipes.lock.Revocable;
+import io.zab.server.http.Need;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,20 +21,20 @@ final class HoldRoutes {
         this.zab = zab;
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("GET", "/holds/{name}", this::list),
-                Route.of("DELETE", "/holds/{name}/{token}", this::release));
+                RecipeRoute.of("GET", "/holds/{name}", Need.READ_OR_ADMIN, this::list),
+                RecipeRoute.of("DELETE", "/holds/{name}/{token}", Need.ADMIN, this::release));
     }
 
-    private Route.Action list(Call call) {
+    private Action list(Call call) {
         String name = call.name(0, "name");
         return () -> call.inTime(onAnyKind(kinds(name), Revocable::holders))
                 .thenApply(holders ->
                         Call.ok("holds", holders.stream().map(HoldRoutes::json).toList()));
     }
 
-    private Route.Action release(Call call) {
+    private Action release(Call call) {
         String name = call.name(0, "name");
         long token = call.id(1);
         return () -> call.inTime(onAnyKind(kinds(name), recipe -> recipe.forceRelease(token)))

@@ -5,8 +5,10 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,15 +24,19 @@ final class JobRoutes {
         this.zab = zab;
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("GET", "/jobs", call -> () -> CompletableFuture.supplyAsync(this::list, call.threads())),
-                Route.of("GET", "/jobs/{name}", this::status),
-                Route.of("DELETE", "/jobs/{name}", call -> control(call, JobControl::remove)),
-                Route.of("DELETE", "/jobs/{name}/runs/{token}", this::release),
-                Route.of("POST", "/jobs/{name}/trigger", call -> control(call, JobControl::trigger)),
-                Route.of("POST", "/jobs/{name}/pause", call -> control(call, JobControl::pause)),
-                Route.of("POST", "/jobs/{name}/resume", call -> control(call, JobControl::resume)));
+                RecipeRoute.of(
+                        "GET",
+                        "/jobs",
+                        Need.READ,
+                        call -> () -> CompletableFuture.supplyAsync(this::list, call.threads())),
+                RecipeRoute.of("GET", "/jobs/{name}", Need.READ, this::status),
+                RecipeRoute.of("DELETE", "/jobs/{name}", Need.WRITE, call -> control(call, JobControl::remove)),
+                RecipeRoute.of("DELETE", "/jobs/{name}/runs/{token}", Need.ADMIN, this::release),
+                RecipeRoute.of("POST", "/jobs/{name}/trigger", Need.WRITE, call -> control(call, JobControl::trigger)),
+                RecipeRoute.of("POST", "/jobs/{name}/pause", Need.WRITE, call -> control(call, JobControl::pause)),
+                RecipeRoute.of("POST", "/jobs/{name}/resume", Need.WRITE, call -> control(call, JobControl::resume)));
     }
 
     private Response list() {
@@ -42,18 +48,18 @@ final class JobRoutes {
                 overview.truncated() && overview.jobs().size() == Overview.ENTRIES_MAX);
     }
 
-    private Route.Action status(Call call) {
+    private Action status(Call call) {
         String name = call.name(0, "job name");
         return () -> call.inTime(require(name)).thenApply(status -> Response.json(200, json(status)));
     }
 
-    private Route.Action control(Call call, Function<JobControl, CompletableFuture<Void>> command) {
+    private Action control(Call call, Function<JobControl, CompletableFuture<Void>> command) {
         String name = call.name(0, "job name");
         return () -> call.inTime(require(name).thenCompose(known -> command.apply(zab.jobControl(name))))
                 .thenApply(done -> Call.ok("job", name));
     }
 
-    private Route.Action release(Call call) {
+    private Action release(Call call) {
         String name = call.name(0, "job name");
         long token = call.id(1);
         return () -> call.inTime(

@@ -3,8 +3,10 @@ package io.zab.server.recipes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -29,18 +31,18 @@ final class LockRoutes {
         this.requests = new HandleTable<>(node, "lock request", REQUESTS_MAX);
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("POST", "/locks/{name}", this::acquire),
-                Route.local("PUT", "/locks/{name}/{request}", this::renew),
-                Route.local("DELETE", "/locks/{name}/{request}", this::release));
+                RecipeRoute.of("POST", "/locks/{name}", Need.WRITE, this::acquire),
+                RecipeRoute.local("PUT", "/locks/{name}/{request}", Need.WRITE, this::renew),
+                RecipeRoute.local("DELETE", "/locks/{name}/{request}", Need.WRITE, this::release));
     }
 
     void sweep() {
         requests.sweep();
     }
 
-    private Route.Action acquire(Call call) {
+    private Action acquire(Call call) {
         String name = call.name(0, "lock name");
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > NAME_BYTES_MAX) {
@@ -57,7 +59,7 @@ final class LockRoutes {
         });
     }
 
-    private Route.Action renew(Call call) {
+    private Action renew(Call call) {
         String id = call.name(1, "lock request");
         RemoteLock lock = requests.get(call.name(0, "lock name"), id);
         // A holder's renewal needs no permit, so waiting clients cannot make it fail.
@@ -78,7 +80,7 @@ final class LockRoutes {
         });
     }
 
-    private Route.Action release(Call call) {
+    private Action release(Call call) {
         String id = call.name(1, "lock request");
         RemoteLock lock = requests.get(call.name(0, "lock name"), id);
         return () -> {

@@ -7,8 +7,10 @@ import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -58,17 +60,26 @@ final class QueueRoutes {
         this.receipts = new HandleTable<>(node, "receipt", RECEIPTS_MAX);
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("POST", "/queues/{name}", this::offer),
-                Route.of("GET", "/queues/{name}", this::stats),
-                Route.of("POST", "/queues/{name}/take", this::take),
-                Route.of("POST", "/queues/{name}/ack/{receipt}", call -> settle(call, Delivery::ack, null)),
-                Route.of("POST", "/queues/{name}/nack/{receipt}", this::nack),
-                Route.of("POST", "/queues/{name}/extend/{receipt}", this::extend),
-                Route.of("GET", "/queues/{name}/dead", this::deadLetters),
-                Route.of("POST", "/queues/{name}/dead/{id}", call -> changeDeadLetter(call, WorkQueue::redrive)),
-                Route.of("DELETE", "/queues/{name}/dead/{id}", call -> changeDeadLetter(call, WorkQueue::discard)));
+                RecipeRoute.of("POST", "/queues/{name}", Need.WRITE, this::offer),
+                RecipeRoute.of("GET", "/queues/{name}", Need.READ, this::stats),
+                RecipeRoute.of("POST", "/queues/{name}/take", Need.READ_AND_WRITE, this::take),
+                RecipeRoute.of(
+                        "POST", "/queues/{name}/ack/{receipt}", Need.WRITE, call -> settle(call, Delivery::ack, null)),
+                RecipeRoute.of("POST", "/queues/{name}/nack/{receipt}", Need.WRITE, this::nack),
+                RecipeRoute.of("POST", "/queues/{name}/extend/{receipt}", Need.WRITE, this::extend),
+                RecipeRoute.of("GET", "/queues/{name}/dead", Need.READ, this::deadLetters),
+                RecipeRoute.of(
+                        "POST",
+                        "/queues/{name}/dead/{id}",
+                        Need.WRITE,
+                        call -> changeDeadLetter(call, WorkQueue::redrive)),
+                RecipeRoute.of(
+                        "DELETE",
+                        "/queues/{name}/dead/{id}",
+                        Need.WRITE,
+                        call -> changeDeadLetter(call, WorkQueue::discard)));
     }
 
     void sweep() {
@@ -91,7 +102,7 @@ final class QueueRoutes {
         return call.millis("lease", LEASE_DEFAULT_MILLIS, 1, LEASE_MAX_MILLIS);
     }
 
-    private Route.Action offer(Call call) {
+    private Action offer(Call call) {
         WorkQueue<byte[]> queue = queue(call);
         byte[] value = call.body();
         int priority = (int) call.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -99,7 +110,7 @@ final class QueueRoutes {
         return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", Json.large(id)));
     }
 
-    private Route.Action stats(Call call) {
+    private Action stats(Call call) {
         WorkQueue<byte[]> queue = queue(call);
         return () -> call.inTime(queue.stats())
                 .thenApply(stats -> Call.ok(
@@ -110,7 +121,7 @@ final class QueueRoutes {
                         "bytes", stats.bytes()));
     }
 
-    private Route.Action take(Call call) {
+    private Action take(Call call) {
         WorkQueue<byte[]> queue = queue(call);
         Duration lease = lease(call);
         Duration wait = call.millis("wait", 0, 0, LongPolls.WAIT_MAX_MILLIS);
@@ -148,18 +159,18 @@ final class QueueRoutes {
         return value.length <= EAGER_BYTES_MAX ? Response.json(200, json.get()) : Response.deferredJson(json);
     }
 
-    private Route.Action nack(Call call) {
+    private Action nack(Call call) {
         Duration delay = delay(call);
         return settle(call, delivery -> delivery.nack(delay), null);
     }
 
-    private Route.Action extend(Call call) {
+    private Action extend(Call call) {
         Duration lease = lease(call);
         return settle(call, delivery -> delivery.extend(lease), lease);
     }
 
     /** Applies an operation to a delivery. {@code newLease} is null if the operation ends the delivery. */
-    private Route.Action settle(
+    private Action settle(
             Call call, Function<Delivery<byte[]>, CompletableFuture<Boolean>> operation, @Nullable Duration newLease) {
         String id = call.name(1, "receipt");
         Receipt receipt = receipts.get(name(call), id);
@@ -180,7 +191,7 @@ final class QueueRoutes {
         }));
     }
 
-    private Route.Action deadLetters(Call call) {
+    private Action deadLetters(Call call) {
         WorkQueue<byte[]> queue = queue(call);
         long after = call.number("after", 0, 0, Long.MAX_VALUE);
         int max = (int) call.number("max", Values.PAGE_ENTRIES_MAX, 1, Values.PAGE_ENTRIES_MAX);
@@ -196,7 +207,7 @@ final class QueueRoutes {
         return Call.ok("messages", page, "more", page.size() < found.size());
     }
 
-    private Route.Action changeDeadLetter(
+    private Action changeDeadLetter(
             Call call, BiFunction<WorkQueue<byte[]>, Long, CompletableFuture<Boolean>> operation) {
         WorkQueue<byte[]> queue = queue(call);
         long id = call.id(1);

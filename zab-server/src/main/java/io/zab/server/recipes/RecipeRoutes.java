@@ -8,11 +8,11 @@ import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -21,15 +21,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the recipes of one node: finds the route, maps failures to responses, and expires the handles (lock requests,
+ * Serves the recipes of one node: maps failures to responses, and expires the handles (lock requests,
  * receipts and workers) that HTTP clients no longer renew. Thread-safe.
  */
-public final class RecipeRoutes implements Routes, AutoCloseable {
+public final class RecipeRoutes implements RouteTable, AutoCloseable {
     /** The longest queue message, in bytes. The codec puts a length before it. */
     public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
 
@@ -38,7 +39,7 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
 
     private final ZabNode node;
     private final Coordination zab;
-    private final Map<String, List<Route>> routes;
+    private final List<Route> table;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "recipe-routes");
         thread.setDaemon(true);
@@ -54,13 +55,20 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
         LockRoutes locks = new LockRoutes(id, zab, polls, ownership);
         QueueRoutes queues = new QueueRoutes(id, zab, polls);
         WorkRoutes work = new WorkRoutes(id, zab, ownership);
-        this.routes = Map.of(
-                "locks", locks.routes(),
-                "holds", new HoldRoutes(zab).routes(),
-                "jobs", new JobRoutes(zab).routes(),
-                "queues", queues.routes(),
-                "config", new ConfigRoutes(zab.config(), polls).routes(),
-                "work", work.routes());
+        this.table = Stream.of(
+                        locks.routes(),
+                        new HoldRoutes(zab).routes(),
+                        new JobRoutes(zab).routes(),
+                        queues.routes(),
+                        new ConfigRoutes(zab.config(), polls).routes(),
+                        work.routes())
+                .flatMap(List::stream)
+                .map(route -> new Route(
+                        route.method(),
+                        route.path(),
+                        route.need(),
+                        (request, threads) -> serve(route, request, threads)))
+                .toList();
         List<Runnable> sweeps = List.of(locks::sweep, queues::sweep, work::sweep, ownership::sample);
         var unused = timer.scheduleWithFixedDelay(
                 () -> sweeps.forEach(RecipeRoutes::runLogged), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -76,18 +84,27 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
     }
 
     @Override
+    public List<Route> table() {
+        return table;
+    }
+
+    @Override
     public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
-        String[] segments = request.path().split("/", 3);
-        List<Route> candidates = segments.length < 2 ? null : routes.get(segments[1]);
-        if (candidates == null) {
-            return null;
-        }
-        boolean write = !request.method().equals("GET");
-        try {
-            return dispatch(candidates, request, threads).exceptionally(thrown -> failure(thrown, write));
-        } catch (RuntimeException e) {
-            return CompletableFuture.completedFuture(failure(e, write));
-        }
+        CompletableFuture<Response> reply = RouteTable.super.handle(request, threads);
+        return reply != null ? reply : unknownPath(request);
+    }
+
+    /** Lists the paths of the recipe that the request names, or returns null if it names none. */
+    private @Nullable CompletableFuture<Response> unknownPath(Request request) {
+        String paths = table.stream()
+                .map(Route::path)
+                .filter(path -> (request.path() + "/").startsWith("/" + path.split("/", 3)[1] + "/"))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return paths.isEmpty()
+                ? null
+                : CompletableFuture.completedFuture(
+                        Response.refused(request, 404, "Unknown path " + request.path() + "; use " + paths));
     }
 
     @Override
@@ -95,29 +112,22 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
         if (path.startsWith("/queues/")) {
             return MESSAGE_BYTES_MAX;
         }
-        return path.startsWith("/config/") ? Limits.VALUE_BYTES : Routes.super.bodyBytesMax(path);
+        return path.startsWith("/config/") ? Limits.VALUE_BYTES : RouteTable.super.bodyBytesMax(path);
     }
 
-    private CompletableFuture<Response> dispatch(List<Route> candidates, Request request, Executor threads) {
-        List<String> allowed = new ArrayList<>();
-        for (Route route : candidates) {
-            List<String> variables = route.match(request.path());
-            if (variables == null) {
-                continue;
-            }
-            if (route.method().equals(request.method())) {
-                Call call = new Call(request, variables, threads);
-                Route.Action action = route.parser().apply(call);
-                call.requireKnownParameters();
-                return route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
-            }
-            allowed.add(route.method());
+    private CompletableFuture<Response> serve(RecipeRoute route, Request request, Executor threads) {
+        boolean write = !request.method().equals("GET");
+        try {
+            Call call =
+                    new Call(request, Objects.requireNonNull(Route.variables(route.path(), request.path())), threads);
+            RecipeRoute.Action action = route.parser().apply(call);
+            call.requireKnownParameters();
+            CompletableFuture<Response> reply =
+                    route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
+            return reply.exceptionally(thrown -> failure(thrown, write));
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(failure(e, write));
         }
-        if (allowed.isEmpty()) {
-            String paths = candidates.stream().map(Route::path).distinct().collect(Collectors.joining(", "));
-            throw new Rejection(404, "Unknown path " + request.path() + "; use " + paths);
-        }
-        return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), String.join(", ", allowed)));
     }
 
     /**

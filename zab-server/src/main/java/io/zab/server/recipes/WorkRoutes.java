@@ -4,8 +4,10 @@ import io.zab.PeerId;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;
+import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
+import io.zab.server.recipes.RecipeRoute.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,14 +27,14 @@ final class WorkRoutes {
         this.workers = new HandleTable<>(node, "worker", WORKERS_MAX);
     }
 
-    List<Route> routes() {
+    List<RecipeRoute> routes() {
         return List.of(
-                Route.of("GET", "/work/{group}", this::assignment),
-                Route.of("PUT", "/work/{group}/items/{item}", this::put),
-                Route.of("DELETE", "/work/{group}/items/{item}", this::remove),
-                Route.of("POST", "/work/{group}/workers", this::join),
-                Route.local("PUT", "/work/{group}/workers/{worker}", this::renew),
-                Route.local("DELETE", "/work/{group}/workers/{worker}", this::drain));
+                RecipeRoute.of("GET", "/work/{group}", Need.READ, this::assignment),
+                RecipeRoute.of("PUT", "/work/{group}/items/{item}", Need.WRITE, this::put),
+                RecipeRoute.of("DELETE", "/work/{group}/items/{item}", Need.WRITE, this::remove),
+                RecipeRoute.of("POST", "/work/{group}/workers", Need.WRITE, this::join),
+                RecipeRoute.local("PUT", "/work/{group}/workers/{worker}", Need.WRITE, this::renew),
+                RecipeRoute.local("DELETE", "/work/{group}/workers/{worker}", Need.WRITE, this::drain));
     }
 
     void sweep() {
@@ -43,7 +45,7 @@ final class WorkRoutes {
         return call.name(0, "group name");
     }
 
-    private Route.Action assignment(Call call) {
+    private Action assignment(Call call) {
         WorkGroup group = zab.workGroup(name(call));
         return () -> call.inTime(group.assignment()).thenApplyAsync(WorkRoutes::list, call.threads());
     }
@@ -60,20 +62,20 @@ final class WorkRoutes {
                         .toList());
     }
 
-    private Route.Action put(Call call) {
+    private Action put(Call call) {
         WorkGroup group = zab.workGroup(name(call));
         String item = call.name(1, "work item");
         int weight = (int) call.number("weight", 1, 1, WEIGHT_MAX);
         return () -> call.inTime(group.put(item, weight)).thenApply(done -> Call.ok("item", item, "weight", weight));
     }
 
-    private Route.Action remove(Call call) {
+    private Action remove(Call call) {
         WorkGroup group = zab.workGroup(name(call));
         String item = call.name(1, "work item");
         return () -> call.inTime(group.remove(item)).thenApply(done -> Call.ok("item", item));
     }
 
-    private Route.Action join(Call call) {
+    private Action join(Call call) {
         String name = name(call);
         int capacity = (int) call.number("capacity", 1, 1, WEIGHT_MAX);
         Duration ttl = call.millis("ttl", Ttl.DEFAULT_MILLIS, Ttl.MIN_MILLIS, Ttl.MAX_MILLIS);
@@ -90,7 +92,7 @@ final class WorkRoutes {
         };
     }
 
-    private Route.Action renew(Call call) {
+    private Action renew(Call call) {
         String id = call.name(1, "worker");
         RemoteWorker worker = workers.get(name(call), id);
         return () -> CompletableFuture.completedFuture(renewed(id, worker));
@@ -103,7 +105,7 @@ final class WorkRoutes {
         return Call.ok("worker", id, "items", worker.items());
     }
 
-    private Route.Action drain(Call call) {
+    private Action drain(Call call) {
         String id = call.name(1, "worker");
         RemoteWorker worker = workers.get(name(call), id);
         return () -> {

@@ -2,44 +2,95 @@ package io.zab.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.ZabNode;
+import io.zab.server.admin.BackupRoute;
+import io.zab.server.admin.LeaderRoute;
+import io.zab.server.admin.MembersRoute;
+import io.zab.server.admin.MetricsRoute;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
+import io.zab.server.http.Request;
 import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
+import io.zab.server.kv.StoreRoutes;
+import io.zab.server.page.NodePage;
+import io.zab.server.recipes.ServedCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Puts the gate before a route that accepts everything. */
+/** Puts the gate, with a node's table of routes, before a handler that accepts everything. */
 @Tag("integration")
 class TokenGateTest {
     private static final List<String> RIGHTS = List.of("read", "write", "admin");
+
+    /** A method and paths, and the rights of which each suffices. */
+    private static final String EXPECTED = """
+            GET /health/live /health/ready /health/safe-to-restart / /live/icon.svg /live/page.css /live/uplot.css | open
+            GET /live/page.js /live/dom.js /live/token.js /live/nodes.js /live/members.js /live/charts.js | open
+            GET /live/failover.js /live/recipes.js /live/zookeeper.js /live/uplot.js | open
+            GET /status /members /metrics /holds/a | read admin
+            GET /kv/a/b /kv/ /dump /entries /live/state /live/members /live/report | read
+            GET /jobs /jobs/a /queues/a /queues/a/dead /work/a | read
+            GET /config/keys /config/watch /config/keys/a/b /config/history/a/b | read
+            HEAD /kv/../health/live | read
+            PUT /kv/a /locks/a/b /config/keys/a/b /work/a/items/b /work/a/workers/b | write
+            DELETE /kv/a /locks/a/b /config/keys/a/b /work/a/items/b /work/a/workers/b | write
+            DELETE /jobs/a /jobs/runs /queues/a/dead/1 | write
+            POST /locks/a /jobs/a/trigger /jobs/a/pause /jobs/a/resume /config/rollback/a/b /work/a/workers | write
+            POST /queues/take /queues/a/ack/b /queues/a/nack/b /queues/a/extend/b /queues/a/dead/1 | write
+            POST /queues/a/take | all
+            POST /members /leader /backup | admin
+            DELETE /holds/a/1 /jobs/a/runs/1 /jobs//runs/ | admin
+            """;
+
+    private record Case(String method, String path, String allowed) {}
+
     private static HttpServer server;
+    private static ServedCluster cluster;
+    private static NodePage page;
+    private static Routes routes;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start(@TempDir Path temporary) throws IOException {
         Tokens tokens = new Tokens("0123456789abcdef-all read,write,admin\n"
                 + RIGHTS.stream()
                         .map(right -> "0123456789abcdef-" + right + " " + right)
                         .collect(Collectors.joining("\n")));
         server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0));
-        server.serve(
-                (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "served")),
-                new TokenGate(() -> tokens));
+        cluster = new ServedCluster(1);
+        ZabNode node = cluster.nodes().node(1);
+        page = new NodePage(node, cluster.nodes().get(1).zab());
+        routes = BackupRoute.of(node, temporary)
+                .or(new MembersRoute(node, false))
+                .or(new LeaderRoute(node))
+                .or(page.routes())
+                .or(new MetricsRoute(node, server))
+                .or(cluster.recipes(1))
+                .or(StoreRoutes.of(node, cluster.nodes().get(1).store()));
+        Routes accepting = (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "served"));
+        server.serve(accepting.or(routes), new TokenGate(() -> tokens));
     }
 
     @AfterAll
     static void stop() {
         server.close();
+        page.close();
+        cluster.close();
     }
 
     private static int status(String request, String token) throws IOException {
@@ -50,38 +101,52 @@ class TokenGateTest {
         }
     }
 
+    static Stream<Case> cases() {
+        return EXPECTED.lines().map(line -> line.split(" \\| ", -1)).flatMap(row -> {
+            String[] words = row[0].split(" ", -1);
+            return Stream.of(words).skip(1).map(path -> new Case(words[0], path, row[1]));
+        });
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "GET /kv/a/b, read",
-        "HEAD /kv/../health/live, read",
-        "GET /entries, read",
-        "GET /live/state, read",
-        "GET /config/watch, read",
-        "GET /status, read admin",
-        "GET /members, read admin",
-        "PUT /kv/a, write",
-        "POST /locks/a, write",
-        "POST /queues/take, write",
-        "POST /queues/a/take, all",
-        "DELETE /work/a/items/b, write",
-        "POST /members, admin",
-        "POST /leader, admin",
-        "POST /backup, admin"
-    })
-    void routeNeedsItsRight(String request, String allowed) throws IOException {
-        assertThat(status(request, "unknown")).isEqualTo(401);
+    @MethodSource("cases")
+    void routeNeedsItsRight(Case route) throws IOException {
+        String request = route.method() + " " + route.path();
+        boolean open = route.allowed().equals("open");
+        assertThat(status(request, "unknown")).isEqualTo(open ? 200 : 401);
         assertThat(status(request, "all")).isEqualTo(200);
         for (String right : RIGHTS) {
-            assertThat(status(request, right)).as(right).isEqualTo(allowed.contains(right) ? 200 : 403);
+            assertThat(status(request, right))
+                    .as(right)
+                    .isEqualTo(open || route.allowed().contains(right) ? 200 : 403);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void nodeWithoutTokensRefusesRemoteClientOnlyTheAdministratorsRoutes(Case route) throws Exception {
+        // The invalid timeout keeps the handlers from waiting.
+        Request remote = new Request(route.method(), route.path(), Map.of("timeout", "0"), null, null, new byte[0]);
+
+        int status =
+                routes.handle(remote, Runnable::run).get(60, TimeUnit.SECONDS).status();
+
+        assertThat(status == 403).isEqualTo(route.allowed().equals("admin"));
+    }
+
+    @Test
+    void everyDeclaredRouteHasAnExpectedRight() {
+        assertThat(routes.table())
+                .allMatch(route ->
+                        cases().anyMatch(one -> one.method().equals(route.method()) && route.matches(one.path())));
     }
 
     @Test
     void everyReleasedRouteHasARight() throws IOException {
-        List<String> routes = Files.readAllLines(Path.of("../compatibility/names/routes.txt"));
+        List<String> released = Files.readAllLines(Path.of("../compatibility/names/routes.txt"));
 
-        assertThat(routes).isNotEmpty();
-        for (String route : routes) {
+        assertThat(released).isNotEmpty();
+        for (String route : released) {
             assertThat(status(route.replaceAll("\\{\\w*}", "a"), "all"))
                     .as(route)
                     .isEqualTo(200);

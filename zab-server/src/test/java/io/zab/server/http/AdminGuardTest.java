@@ -2,9 +2,9 @@ package io.zab.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.admin.AdminGuard;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AdminGuardTest {
-    private final Routes guarded = AdminGuard.protect(
-            "/admin", (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "done")));
+    private final RouteTable guarded = () -> List.of(new Route(
+            "POST",
+            "/admin",
+            Need.ADMIN,
+            (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "done"))));
 
     private static Request request(String path, boolean fromLoopback, Map<String, String> headers) {
         return new Request(

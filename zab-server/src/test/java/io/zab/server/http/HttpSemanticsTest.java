@@ -30,7 +30,7 @@ class HttpSemanticsTest {
     @BeforeEach
     void serve() throws IOException {
         server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        Routes broken = Routes.get("/broken", request -> {
+        Routes broken = Routes.get("/broken", Need.READ, request -> {
             throw new IllegalStateException("a bug in a route");
         });
         server.serve(broken.or(StoreRoutes.of(node, store)));

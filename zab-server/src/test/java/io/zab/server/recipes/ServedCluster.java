@@ -57,6 +57,10 @@ public final class ServedCluster implements AutoCloseable {
         return cluster;
     }
 
+    public RecipeRoutes recipes(int id) {
+        return routes.get(id - 1);
+    }
+
     public NodeClient client() {
         return client;
     }

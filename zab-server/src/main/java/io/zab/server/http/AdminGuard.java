@@ -1,10 +1,6 @@
-package io.zab.server.admin;
+package io.zab.server.http;
 
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The client's address is not enough, because a browser on that machine sends requests for any site. The
  * {@code Host} check stops a site whose name resolves to 127.0.0.1, and the origin checks stop all others.
  */
-public final class AdminGuard {
+final class AdminGuard {
     /** Any port is accepted, so that an SSH tunnel works. */
     private static final Pattern LOOPBACK_HOST =
             Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|\\[(::|(0:){7})1])(:[0-9]{1,5})?");
@@ -24,28 +20,8 @@ public final class AdminGuard {
 
     private AdminGuard() {}
 
-    /** Returns routes that pass requests for {@code path} to {@code routes}, or answer 403. They skip other paths. */
-    public static Routes protect(String path, Routes routes) {
-        return (request, threads) -> {
-            if (!request.path().equals(path)) {
-                return null;
-            }
-            Response rejection = check(request);
-            return rejection == null ? routes.handle(request, threads) : CompletableFuture.completedFuture(rejection);
-        };
-    }
-
-    /** Returns routes that answer 403 to forbidden requests with this method and path prefix, and skip all others. */
-    public static Routes before(String method, String prefix) {
-        return (request, threads) -> {
-            Response rejection =
-                    request.method().equals(method) && request.path().startsWith(prefix) ? check(request) : null;
-            return rejection == null ? null : CompletableFuture.completedFuture(rejection);
-        };
-    }
-
     /** Returns the 403 response for a request that may not administer the cluster, or null if it may. */
-    public static @Nullable Response check(Request request) {
+    static @Nullable Response check(Request request) {
         if (request.isFromAdministrator()) {
             // A browser never adds a bearer token by itself, so another site cannot have sent this request.
             return null;
