@@ -5,6 +5,7 @@ import io.zab.Zxid;
 import io.zab.message.Configuration;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.StorageId;
+import io.zab.protocol.ChangeOutcome.Redirect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,7 @@ final class LeaderChanges {
         boolean repeated;
 
         String waitingFor = "the leader had not examined the request yet";
+        Redirect redirect = Redirect.NONE;
 
         Pending(ChangeRequest request, ChangeGuards guards) {
             this.request = request;
@@ -76,14 +78,16 @@ final class LeaderChanges {
                     leader == null ? "repeat the request when one is elected" : "send the request to peer " + leader;
             context.effects.changed(
                     request,
-                    new ChangeOutcome.NotApplied("peer " + context.self + " is not the leader; " + advice, leader));
+                    new ChangeOutcome.NotApplied(
+                            "peer " + context.self + " is not the leader; " + advice,
+                            leader == null ? Redirect.NONE : Redirect.LEADER));
         } else {
             changes.add(request);
         }
     }
 
     private static ChangeOutcome refusal(String reason) {
-        return new ChangeOutcome.NotApplied(reason, null);
+        return new ChangeOutcome.NotApplied(reason, Redirect.NONE);
     }
 
     private void add(ChangeRequest request) {
@@ -121,7 +125,7 @@ final class LeaderChanges {
             return null;
         }
         return change.configuration == null
-                ? refusal("the deadline passed while " + change.waitingFor)
+                ? new ChangeOutcome.NotApplied("the deadline passed while " + change.waitingFor, change.redirect)
                 : unknown("the deadline passed");
     }
 
@@ -161,6 +165,7 @@ final class LeaderChanges {
         String waiting = busy == null ? change.guards.waitReason(before, after) : busy;
         if (waiting != null) {
             change.waitingFor = waiting;
+            change.redirect = isLeaving() ? Redirect.NEXT_LEADER : Redirect.NONE;
             return null;
         }
         Broadcast.propose(
@@ -169,9 +174,13 @@ final class LeaderChanges {
         return null;
     }
 
+    private boolean isLeaving() {
+        return transfer.isInProgress() || !context.isVoter();
+    }
+
     /** Why no change can start now (rule M2), or null. */
     private @Nullable String busyReason(ConfigurationEntry newest) {
-        if (transfer.isInProgress() || !context.isVoter()) {
+        if (isLeaving()) {
             return "leadership was being transferred; repeat the request at the next leader";
         }
         return context.history.isSealCommitted(newest)
@@ -197,7 +206,10 @@ final class LeaderChanges {
             if (hasSucceeded(change)) {
                 complete(change, outcome(change));
             } else if (change.configuration == null) {
-                complete(change, refusal(event + "; repeat the request at the next leader"));
+                complete(
+                        change,
+                        new ChangeOutcome.NotApplied(
+                                event + "; repeat the request at the next leader", Redirect.NEXT_LEADER));
             } else {
                 complete(change, unknown(event));
             }

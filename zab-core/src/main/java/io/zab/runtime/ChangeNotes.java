@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ final class ChangeNotes {
     static final int IDS_MAX = 1_000;
 
     private static final int REASON_CHARS_MAX = 4_000;
+
+    /** The index is the code in a note. */
+    private static final List<Redirect> REDIRECTS = List.of(Redirect.NONE, Redirect.LEADER, Redirect.NEXT_LEADER);
 
     sealed interface Note {}
 
@@ -63,6 +68,7 @@ final class ChangeNotes {
         } else if (reply.outcome() instanceof ChangeOutcome.NotApplied refused) {
             writeHead(out, NOT_APPLIED, reply.id());
             writeReason(out, refused.reason());
+            out.writeByte(REDIRECTS.indexOf(refused.redirect()));
         } else {
             writeHead(out, UNKNOWN, reply.id());
             writeReason(out, ((ChangeOutcome.Unknown) reply.outcome()).reason());
@@ -93,12 +99,28 @@ final class ChangeNotes {
                             id,
                             new ChangeOutcome.Applied(
                                     new PeerMembers(readIds(in), readIds(in), readIds(in), in.readByte())));
-                case NOT_APPLIED -> new Reply(id, new ChangeOutcome.NotApplied(in.readUTF(), null));
+                case NOT_APPLIED -> new Reply(id, readRefusal(in));
                 default -> new Reply(id, new ChangeOutcome.Unknown(in.readUTF()));
             };
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private static ChangeOutcome readRefusal(DataInputStream in) throws IOException {
+        String reason = in.readUTF();
+        int code = in.read();
+        Redirect redirect =
+                code < 0 ? redirectWithoutCode(reason) : code < REDIRECTS.size() ? REDIRECTS.get(code) : Redirect.NONE;
+        return new ChangeOutcome.NotApplied(reason, redirect);
+    }
+
+    /** Version 0.3.0 sends no code. It also looks for these words in the replies of later versions. */
+    private static Redirect redirectWithoutCode(String reason) {
+        if (reason.contains("send the request to peer ")) {
+            return Redirect.LEADER;
+        }
+        return reason.contains("at the next leader") ? Redirect.NEXT_LEADER : Redirect.NONE;
     }
 
     private static void writeHead(DataOutputStream out, int kind, long id) throws IOException {

@@ -101,7 +101,7 @@ final class VoterChanges {
                     request,
                     request.wasDelivered()
                             ? new ChangeOutcome.Unknown(describeEnd())
-                            : new ChangeOutcome.NotApplied(describeEnd(), null));
+                            : new ChangeOutcome.NotApplied(describeEnd(), ChangeOutcome.Redirect.NONE));
         }
     }
 
@@ -117,13 +117,18 @@ final class VoterChanges {
 
     private ZabException exception(ChangeOutcome outcome) {
         if (outcome instanceof ChangeOutcome.NotApplied refused) {
-            return stop.get() == null
-                    ? new NotAppliedException(unchanged(refused.reason()))
-                    : new NodeClosedException(unchanged(describeEnd()));
+            return stop.get() == null ? refusal(refused) : new NodeClosedException(unchanged(describeEnd()));
         }
         return new OutcomeUnknownException("Outcome unknown: the voters of " + board.clusterLabel()
                 + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
                 + ". Keep all old and new voters running and repeat the request, which is safe");
+    }
+
+    private NotAppliedException refusal(ChangeOutcome.NotApplied refused) {
+        String message = unchanged(refused.reason());
+        return refused.redirect() == ChangeOutcome.Redirect.NONE
+                ? new NotAppliedException(message)
+                : new WrongLeaderException(message, refused.redirect() == ChangeOutcome.Redirect.NEXT_LEADER);
     }
 
     private String unchanged(String reason) {

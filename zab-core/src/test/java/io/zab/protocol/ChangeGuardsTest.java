@@ -44,7 +44,7 @@ class ChangeGuardsTest {
     void followerNamesTheLeader() {
         assertThat(cluster.node(1).change(ids(), ids(2), false).outcome())
                 .isEqualTo(new ChangeOutcome.NotApplied(
-                        "peer 1 is not the leader; send the request to peer 3", PeerId.of(3)));
+                        "peer 1 is not the leader; send the request to peer 3", ChangeOutcome.Redirect.LEADER));
     }
 
     @Test
@@ -141,7 +141,11 @@ class ChangeGuardsTest {
         leader.peer.transfer(() -> PeerId.of(1));
         TestChange change = leader.change(ids(), ids(2), false);
         cluster.runUntil(change::isDone);
-        assertThat(change.refusal()).contains("peer 3 stopped leading", "next leader");
+        // A follower of 0.3.0 looks for "at the next leader".
+        assertThat(change.outcome())
+                .isEqualTo(new ChangeOutcome.NotApplied(
+                        "peer 3 stopped leading; repeat the request at the next leader",
+                        ChangeOutcome.Redirect.NEXT_LEADER));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.runtime.WrongLeaderException;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -145,17 +146,18 @@ public final class MembersRoute implements RouteTable {
     private Response failure(Throwable thrown, NodeStatus before) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        // The subclasses stand for overload or shutdown.
-        if (cause.getClass() != NotAppliedException.class) {
+        // The other subclasses stand for overload or shutdown.
+        if (cause.getClass() != NotAppliedException.class && !(cause instanceof WrongLeaderException)) {
             return Response.failure(cause, true);
         }
         NodeStatus now = node.status();
         PeerId leader = now.leader();
         int status;
-        if (String.valueOf(cause.getMessage()).contains("send the request to peer ")) {
-            status = 421; // The leader runs a version to which no change can be passed.
+        if (cause instanceof WrongLeaderException refusal) {
+            // With 421, the leader runs a version to which no change can be passed.
+            status = refusal.isTemporary() ? 503 : 421;
         } else if (!dynamic || hasLeader(before) && hasLeader(now) && before.epoch() == now.epoch()) {
-            status = String.valueOf(cause.getMessage()).contains("at the next leader") ? 503 : 409;
+            status = 409;
         } else {
             status = 503;
         }

@@ -203,6 +203,9 @@ public final class FakeNode implements ZabNode {
 
             @Override
             public CompletableFuture<Members> change(VoterChange change, Duration deadline) {
+                if (failure != null) {
+                    return CompletableFuture.failedFuture(failure);
+                }
                 throw new UnsupportedOperationException();
             }
 

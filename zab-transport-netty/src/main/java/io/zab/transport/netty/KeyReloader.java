@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,7 +163,7 @@ final class KeyReloader {
             return; // The interrupt made a read fail.
         }
         // The local time in a message does not make it a new error.
-        String kind = reason.replaceAll("local time is \\S+", "");
+        String kind = reason.replaceAll(Pattern.quote(KeyException.LOCAL_TIME) + "\\S+", "");
         long now = System.nanoTime();
         if (!kind.equals(loggedError) || now - loggedErrorNanos >= LOG_AGAIN_NANOS) {
             loggedError = kind;

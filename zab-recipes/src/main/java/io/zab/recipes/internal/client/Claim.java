@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Refusal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -54,4 +55,9 @@ public abstract class Claim {
 
     /** The claim was rejected, the session was lost or the node has closed. The claim has been removed. */
     protected abstract void fail(Throwable failure);
+
+    /** The replicated state has refused the claim, which has been removed. */
+    protected void onRefused(Refusal refusal) {
+        fail(refusal.toException());
+    }
 }

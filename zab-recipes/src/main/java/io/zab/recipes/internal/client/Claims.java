@@ -156,7 +156,8 @@ public final class Claims {
                 }
             });
         } else if (result instanceof Refusal refusal) {
-            fail(claim, refusal.toException());
+            forget(claim);
+            claim.onRefused(refusal);
         } else if (Boolean.FALSE.equals(result)) {
             forget(claim);
             claim.onUnavailable();

@@ -73,9 +73,7 @@ public final class SessionKeeper {
 
     /** Explains why there is no usable session. */
     String describeMissing() {
-        return lastFailure == null
-                ? "the cluster has not answered"
-                : String.valueOf(lastFailure.getMessage()).replaceFirst("^Not (applied|read): ", "");
+        return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
     }
 
     private boolean isCurrent(Attempt attempt) {

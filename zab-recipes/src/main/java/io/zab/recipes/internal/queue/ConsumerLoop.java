@@ -11,6 +11,7 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.queue.HandlerRun.Outcome;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.ConsumerStats;
 import io.zab.recipes.queue.MessageHandler;
@@ -176,16 +177,23 @@ final class ConsumerLoop<T> implements QueueConsumer {
         }
 
         @Override
+        protected void onRefused(Refusal refusal) {
+            if (run != null || refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {
+                super.onRefused(refusal);
+                return;
+            }
+            queue.afterConflict(() -> {
+                if (takes.contains(this)) {
+                    client.claims().add(this);
+                }
+            });
+        }
+
+        @Override
         protected void fail(Throwable failure) {
             if (run != null) {
                 pause(failure);
                 run.onDeliveryEnded();
-            } else if (QueueState.isBoundsConflict(failure)) {
-                queue.afterConflict(() -> {
-                    if (takes.contains(this)) {
-                        client.claims().add(this);
-                    }
-                });
             } else {
                 takes.remove(this);
                 pause(failure);

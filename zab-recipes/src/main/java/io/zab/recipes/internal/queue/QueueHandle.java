@@ -169,9 +169,9 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         }
 
         @Override
-        protected void fail(Throwable failure) {
-            if (!QueueState.isBoundsConflict(failure)) {
-                super.fail(failure);
+        protected void onRefused(Refusal refusal) {
+            if (refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {
+                super.onRefused(refusal);
             } else if (decide()) {
                 requests.afterConflict(this::continueWaiting);
             }

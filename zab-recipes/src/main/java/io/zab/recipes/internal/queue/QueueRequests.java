@@ -119,7 +119,7 @@ final class QueueRequests {
                 : queues.encode(new QueueCommand.Offer(
                         name, heldBack ? boundsInUse() : bounds, offer.priority(), offer.delayNanos(), offer.value()));
         client.host().propose(record, lane, client.settings().proposeTimeout(), (result, failure) -> {
-            if (result instanceof Refusal refusal && QueueState.isBoundsConflict(refusal.toException())) {
+            if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.OTHER_BOUNDS) {
                 offerLater(offer, completion);
             } else {
                 completion.complete(result, failure);

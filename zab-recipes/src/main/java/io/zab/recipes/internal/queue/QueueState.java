@@ -2,7 +2,6 @@ package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
-import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.queue.Message.Status;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
@@ -35,8 +34,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
      */
     record Taker(String queue, long order, long leaseNanos, long message) {}
 
-    private static final String BOUNDS_ADVICE = ". Use the same QueueOptions on every node";
-
     private final QueueExtension extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues =
@@ -66,12 +63,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Encodes a record of mount version 2. Any thread. */
     public byte[] encodeExtended(ExtendedCommand command) {
         return extension.encode(command);
-    }
-
-    /** Returns whether a request failed only because the queue was created with other bounds. */
-    static boolean isBoundsConflict(Throwable failure) {
-        return failure instanceof NameConflictException
-                && String.valueOf(failure.getMessage()).endsWith(BOUNDS_ADVICE);
     }
 
     // ---- Queries
@@ -177,8 +168,10 @@ public final class QueueState extends RecipeState<QueueCommand> {
     private @Nullable Refusal checkBounds(String queue, Bounds bounds, boolean sameBounds) {
         Bounds fixed = queues.get(queue);
         if (sameBounds && fixed != null && !fixed.equals(bounds)) {
-            return Refusal.conflict(Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not "
-                    + bounds.describe() + BOUNDS_ADVICE);
+            return new Refusal(
+                    Refusal.Cause.OTHER_BOUNDS,
+                    Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not " + bounds.describe()
+                            + ". Use the same QueueOptions on every node");
         }
         return Checks.first(
                 Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),

@@ -12,6 +12,8 @@ public record Refusal(Cause cause, String message) {
         INVALID,
         LIMIT,
         CONFLICT,
+        /** A queue was created with other bounds. */
+        OTHER_BOUNDS,
         NOT_FOUND,
         IN_USE,
         SESSION_ENDED,
@@ -41,7 +43,7 @@ public record Refusal(Cause cause, String message) {
         return switch (cause) {
             case INVALID -> new IllegalArgumentException(text);
             case LIMIT -> new LimitExceededException(text);
-            case CONFLICT -> new NameConflictException(text);
+            case CONFLICT, OTHER_BOUNDS -> new NameConflictException(text);
             case NOT_FOUND, IN_USE, SESSION_SUSPECTED -> new NotAppliedException(text);
             case SESSION_ENDED -> new SessionLostException(text);
         };

@@ -69,7 +69,7 @@ public final class Certificates {
         boolean expired = now.isAfter(notAfter(certificate));
         return "the certificate " + subject(certificate) + (expired ? " has expired" : " is not yet valid")
                 + ": it is valid from " + notBefore(certificate) + " to " + notAfter(certificate)
-                + ", and the local time is " + now.truncatedTo(ChronoUnit.SECONDS) + ". "
+                + KeyException.LOCAL_TIME + now.truncatedTo(ChronoUnit.SECONDS) + ". "
                 + (expired ? "Renew it, or correct the clock" : "Wait until then, or correct the clock");
     }
 

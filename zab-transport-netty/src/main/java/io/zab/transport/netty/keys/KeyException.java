@@ -7,6 +7,9 @@ package io.zab.transport.netty.keys;
 public final class KeyException extends Exception {
     private static final long serialVersionUID = 1;
 
+    /** Precedes the current time in a message, so that a log can recognize a repeated error. */
+    public static final String LOCAL_TIME = ", and the local time is ";
+
     public KeyException(String message) {
         super(message);
     }

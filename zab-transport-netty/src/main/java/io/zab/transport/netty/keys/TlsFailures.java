@@ -104,7 +104,7 @@ public final class TlsFailures {
         Throwable dates = expired != null ? expired : find(failure, CertificateNotYetValidException.class);
         if (dates != null) {
             return "the certificate " + (expired != null ? "has expired" : "is not yet valid") + " (" + message(dates)
-                    + "), and the local time is " + Instant.now().truncatedTo(ChronoUnit.SECONDS)
+                    + ")" + KeyException.LOCAL_TIME + Instant.now().truncatedTo(ChronoUnit.SECONDS)
                     + ". Renew it, or correct the clock";
         }
         Throwable other = find(failure, CertificateException.class);
