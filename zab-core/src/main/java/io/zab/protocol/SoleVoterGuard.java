@@ -12,6 +12,27 @@ final class SoleVoterGuard {
     /** How long after its start a single peer at level 1 may give way, however long the bootstrap wait is. */
     private static final long HASTY_NANOS_MAX = 3_000_000_000L;
 
+    /** What kind of cluster a claim describes. */
+    private enum Kind {
+        /** A sole voter that has not led since its restore. */
+        UNUSED_RESTORE,
+        /** A sole voter that has led since its restore. */
+        USED_RESTORE,
+        /** A sole voter that no restore has made one. */
+        ORIGINAL,
+        /** Another restore, which has gained voters. */
+        GROWN_RESTORE,
+        /** Any other node that is no sole voter, such as a member of the backup's cluster. */
+        OTHER;
+
+        static Kind of(ClusterClaim claim, boolean restoreEpoch) {
+            if (!claim.soleVoter()) {
+                return claim.used() && restoreEpoch ? GROWN_RESTORE : OTHER;
+            }
+            return !claim.used() ? UNUSED_RESTORE : claim.restored() ? USED_RESTORE : ORIGINAL;
+        }
+    }
+
     private final PeerContext context;
     private final boolean startedEmpty;
 
@@ -73,29 +94,51 @@ final class SoleVoterGuard {
         boolean outranked = theirs.epoch() != mine.epoch()
                 ? theirs.epoch() > mine.epoch()
                 : node.peer().compareTo(context.self) < 0;
-        if (!mine.used()) {
-            return theirs.serving() || (theirs.soleVoter() ? theirs.used() || outranked : isGrownRestore(theirs));
-        }
-        if (!theirs.used() || !node.listed().contains(context.self)) {
-            return false;
-        }
-        if (!theirs.soleVoter()) {
-            return theirs.serving() && isGrownRestore(theirs);
-        }
-        if (!mine.serving()) {
-            return theirs.serving() || outranked;
-        }
-        // A restore starts above the old cluster's epochs, so a stray node of that cluster never outranks this one.
-        return theirs.serving() && mine.restored() && theirs.restored() && outranked;
+        return givesWay(mine, theirs, outranked, node.listed().contains(context.self), hasRestoreEpoch(theirs));
     }
 
     /**
-     * Whether a node that is no sole voter belongs to another restore, and not to the cluster of this peer's backup. A
+     * Decides rule B11.5. Each cell says what the other node must do for this sole voter to give way.
+     *
+     * <pre>
+     * theirs \ mine   unused restore     used, not serving   serving restore     serving original
+     * UNUSED_RESTORE  serve or outrank   (never)             (never)             (never)
+     * USED_RESTORE    (always)           serve or outrank    serve and outrank   (never)
+     * ORIGINAL        (always)           serve or outrank    (never)             (never)
+     * GROWN_RESTORE   (always)           serve               serve               (does not occur)
+     * OTHER           serve              (never)             (never)             (never)
+     * </pre>
+     *
+     * @param listed whether the other node lists this peer, which all columns but the first require
+     */
+    static boolean givesWay(
+            ClusterClaim mine, ClusterClaim theirs, boolean outranked, boolean listed, boolean restoreEpoch) {
+        Kind kind = Kind.of(theirs, restoreEpoch);
+        boolean servesOrOutranks = theirs.serving() || outranked;
+        if (!mine.used()) {
+            return switch (kind) {
+                case UNUSED_RESTORE -> servesOrOutranks;
+                case USED_RESTORE, ORIGINAL, GROWN_RESTORE -> true;
+                case OTHER -> theirs.serving();
+            };
+        }
+        // A restore starts above the old cluster's epochs, so a stray node of that cluster never outranks this one.
+        return listed
+                && switch (kind) {
+                    case USED_RESTORE ->
+                        mine.serving() ? mine.restored() && theirs.serving() && outranked : servesOrOutranks;
+                    case ORIGINAL -> !mine.serving() && servesOrOutranks;
+                    case GROWN_RESTORE -> theirs.serving();
+                    case UNUSED_RESTORE, OTHER -> false;
+                };
+    }
+
+    /**
+     * Whether a node's epoch belongs to another restore, and not to the cluster of this peer's backup. A
      * restore takes its epoch from the clock, so another one is far closer to this peer's epoch than to the backup's.
      */
-    private boolean isGrownRestore(ClusterClaim theirs) {
+    private boolean hasRestoreEpoch(ClusterClaim theirs) {
         return isRestored()
-                && theirs.used()
                 && theirs.epoch() > (newest().zxid().epoch() + context.promise().epoch()) / 2;
     }
 
