@@ -94,8 +94,9 @@ final class VersionRequests {
             Set<PeerId> voters = new TreeSet<>(members.voters());
             voters.addAll(members.pendingVoters());
             activation.poll(members.observers(), now).forEach(announce);
-            if (activation.takeActivation(voters)) {
-                activate.accept(activation.own());
+            MountVersion common = activation.takeActivation(voters);
+            if (common != null) {
+                activate.accept(common);
             }
             entry.missing = activation.describeMissing(voters);
         }

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Activates a version of one mount only when a node asks for it, and only if no running node would stop.
  *
  * <p>The requesting node announces a request once a second. Each node that applies it replies with its own version and
- * its connected observers. The requesting node proposes the activation once all voters, and all observers that they
- * name, have replied with that version. Nodes of 0.2.0 never reply. Without a request, nothing is written.
+ * its connected observers. Once all voters, and all observers that they name, have replied, the requesting node
+ * proposes the lowest of their versions. Nodes of 0.2.0 never reply. Without a request, nothing is written.
  *
  * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
@@ -107,16 +108,20 @@ public final class RequestedActivation {
         return due;
     }
 
-    /** Returns whether to propose the activation now. Call it after {@link #poll}. */
-    public boolean takeActivation(Collection<PeerId> voters) {
-        boolean due = requesting && !activationProposed && missing(voters).isEmpty();
-        activationProposed |= due;
-        return due;
+    /** Returns the activation to propose now, or null. Call it after {@link #poll}. */
+    public @Nullable MountVersion takeActivation(Collection<PeerId> voters) {
+        int common = needed(voters).stream().mapToInt(this::versionOf).reduce(own.version(), Math::min);
+        if (!requesting || activationProposed || common <= active) {
+            return null;
+        }
+        activationProposed = true;
+        return new MountVersion(own.id(), own.name(), common);
     }
 
     /** Explains why the requested version is not active, for an error message. */
     public String describeMissing(Collection<PeerId> voters) {
-        SortedSet<PeerId> missing = missing(voters);
+        SortedSet<PeerId> missing = needed(voters);
+        missing.removeIf(peer -> versionOf(peer) >= own.version());
         return "version " + own.version() + " of " + own.label() + " is not active yet: "
                 + (missing.isEmpty()
                         ? "its activation has not been committed"
@@ -124,7 +129,12 @@ public final class RequestedActivation {
                                 + " every voter and connected observer must be upgraded");
     }
 
-    private SortedSet<PeerId> missing(Collection<PeerId> voters) {
+    private int versionOf(PeerId peer) {
+        Announcement reply = replies.get(peer);
+        return reply == null ? 0 : reply.mount().version();
+    }
+
+    private SortedSet<PeerId> needed(Collection<PeerId> voters) {
         SortedSet<PeerId> needed = new TreeSet<>(voters);
         needed.add(self);
         for (PeerId voter : voters) {
@@ -133,11 +143,6 @@ public final class RequestedActivation {
                 needed.addAll(reply.observers());
             }
         }
-        replies.forEach((peer, reply) -> {
-            if (reply.mount().version() >= own.version()) {
-                needed.remove(peer);
-            }
-        });
         return needed;
     }
 }

@@ -32,11 +32,11 @@ class RequestedActivationTest {
     void observerThatOnlyAnotherVoterSeesHoldsTheActivationBack() {
         requestAndReply();
         activation.onAnnouncement(OTHER, reply(OBSERVER));
-        assertThat(activation.takeActivation(VOTERS)).isFalse();
+        assertThat(activation.takeActivation(VOTERS)).isNull();
 
         activation.onAnnouncement(OBSERVER, reply());
 
-        assertThat(activation.takeActivation(VOTERS)).isTrue();
+        assertThat(activation.takeActivation(VOTERS)).isNotNull();
     }
 
     @Test
@@ -46,7 +46,7 @@ class RequestedActivationTest {
 
         requestAndReply();
 
-        assertThat(activation.takeActivation(VOTERS)).isFalse();
+        assertThat(activation.takeActivation(VOTERS)).isNull();
     }
 
     @Test
@@ -56,7 +56,7 @@ class RequestedActivationTest {
 
         activation.onRegistration(OTHER);
 
-        assertThat(activation.takeActivation(VOTERS)).isFalse();
+        assertThat(activation.takeActivation(VOTERS)).isNull();
     }
 
     @Test

@@ -213,7 +213,8 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     @Override
     public int activeVersion() {
-        return host().activeVersion();
+        MountHost started = host;
+        return started == null ? 0 : started.activeVersion();
     }
 
     @Override
@@ -317,6 +318,10 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     @Override
     public void onLeading(long epoch) {
+        if (!isActive()) {
+            // A new cluster starts with the newest version. The timer thread could ask too late for that.
+            requestVersion();
+        }
         post(() -> client.onLeading(epoch));
     }
 

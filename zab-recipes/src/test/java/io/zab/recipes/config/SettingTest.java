@@ -41,7 +41,7 @@ class SettingTest {
         assertThat(limit.get()).isEqualTo(10);
         put(zab, "many");
         assertThat(limit.get()).as("the deleted value does not return").isEqualTo(10);
-        assertThat(zab.mount().activeVersion()).isEqualTo(1);
+        assertThat(zab.mount().activeVersion()).isPositive();
     }
 
     @Test

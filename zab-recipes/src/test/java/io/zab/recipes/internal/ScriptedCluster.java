@@ -12,6 +12,7 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -49,6 +50,7 @@ public final class ScriptedCluster {
     private final List<Committed> log = new ArrayList<>();
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final boolean fastRelease;
+    private int version;
     private long now;
     private long epoch;
     private long counter;
@@ -129,6 +131,11 @@ public final class ScriptedCluster {
         @Override
         public boolean isActive() {
             return true;
+        }
+
+        @Override
+        public int activeVersion() {
+            return version;
         }
 
         @Override
@@ -219,9 +226,24 @@ public final class ScriptedCluster {
     }
 
     public ScriptedCluster(boolean fastRelease) {
+        this(fastRelease, ReplicatedState.VERSION);
+    }
+
+    private ScriptedCluster(boolean fastRelease, int version) {
+        this.version = version;
         this.fastRelease = fastRelease;
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
+    }
+
+    /** Returns a cluster in which an older node holds the mount at this version, until {@link #completeUpgrade}. */
+    public static ScriptedCluster atVersion(int version) {
+        return new ScriptedCluster(false, version);
+    }
+
+    public void completeUpgrade() {
+        version = ReplicatedState.VERSION;
+        advance(Timeouts.defaults().heartbeat());
     }
 
     public Node node(int id) {

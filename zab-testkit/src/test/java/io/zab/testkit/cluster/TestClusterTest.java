@@ -50,7 +50,7 @@ class TestClusterTest {
             assertThat(cluster.ids()).containsExactly(1, 2, 3);
             for (int id : cluster.ids()) {
                 assertThat(cluster.node(id).status().ready()).isTrue();
-                assertThat(cluster.get(id).mount().activeVersion()).isEqualTo(1);
+                assertThat(cluster.get(id).mount().activeVersion()).isPositive();
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.MountHost;
+import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.Timers;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the recipes do on the cluster's leader: tick the clock, suspect sessions, and release those of ended processes.
+ * What the recipes do on the cluster's leader: tick the clock, suspect sessions, release those of ended processes, and
+ * bring the mount to its newest version.
  */
 final class LeaderDuties {
     private static final long TICK_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,6 +28,11 @@ final class LeaderDuties {
     private static final int GONE_TIMEOUTS = 3;
 
     private static final int PENDING_SUSPICIONS_MAX = 256;
+
+    /** The follower timeouts that observers get to find a new leader. Only a connected one can hold a version back. */
+    private static final int RECONNECT_TIMEOUTS = 3;
+
+    private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private record Gone(Sessions.Command.ReleaseGone command, long until) {}
 
@@ -46,6 +53,8 @@ final class LeaderDuties {
         long syncedAt;
 
         boolean tickedSinceSync;
+        long requestVersionAt;
+        boolean upgrading;
         Scheduler.@Nullable Alarm nextTick;
 
         Term(long epoch, long now) {
@@ -81,6 +90,7 @@ final class LeaderDuties {
         }
         Term begun = new Term(epoch, client.scheduler().now());
         term = begun;
+        begun.requestVersionAt = afterReconnects();
         // This leader does not know which failures its predecessor saw, so it suspects every session.
         if (client.host().isActive()) {
             begun.toSuspect.add(Sessions.ALL_PEERS);
@@ -105,7 +115,33 @@ final class LeaderDuties {
             // A tick that was held back started no timer, so the offset from before it is still safe.
             knownOffset = timers.wasHeldBack() ? Math.max(knownOffset, shown) : shown;
         }
+        if (term != null) {
+            upgrade(term);
+        }
         scheduleTick();
+    }
+
+    // ---- Versions
+
+    private long afterReconnects() {
+        return client.scheduler().now()
+                + RECONNECT_TIMEOUTS
+                        * client.settings().timeouts().followerTimeout().toNanos();
+    }
+
+    /** Activates the newest version while all voters are up, so that its first use needs only a quorum. */
+    private void upgrade(Term current) {
+        if (client.state().version() == ReplicatedState.VERSION || current.upgrading) {
+            return;
+        }
+        long now = client.scheduler().now();
+        if (client.host().activeVersion() >= ReplicatedState.VERSION) {
+            current.upgrading = true;
+            propose(client.state().upgradeRecord(), (result, failure) -> current.upgrading = false);
+        } else if (!client.host().isActive() || now >= current.requestVersionAt) {
+            current.requestVersionAt = now + VERSION_REQUEST_GAP_NANOS;
+            client.host().requestVersion();
+        }
     }
 
     // ---- Ticks
@@ -179,6 +215,7 @@ final class LeaderDuties {
         if (term != null) {
             term.syncedAt = client.scheduler().now();
             term.tickedSinceSync = false;
+            term.requestVersionAt = Math.min(term.requestVersionAt, afterReconnects());
             scheduleTick();
             term.toSuspect.add(peer);
             // Suspicions wait while the mount is not active, and any number of observers may come and go meanwhile.
@@ -206,6 +243,7 @@ final class LeaderDuties {
         if (!isCurrent(current)) {
             return;
         }
+        upgrade(current);
         releaseGone(current);
         int self = client.settings().self().value();
         for (Sessions.Session session :

@@ -45,7 +45,8 @@ public final class RecipeClient {
     private final Scheduler scheduler;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
-    private final VersionGate versions = new VersionGate(this);
+    private final VersionGate version2 = new VersionGate(this, 2, "0.3.0");
+    private final VersionGate version3 = new VersionGate(this, 3, "0.4.0");
     private final Outbox outbox = new Outbox(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
@@ -125,7 +126,8 @@ public final class RecipeClient {
             closedBecause = because;
             session.stop();
             NodeClosedException closed = closedException();
-            versions.failAll(closed);
+            version2.failAll(closed);
+            version3.failAll(closed);
             claims.failAll(closed);
             outbox.failWaiters(closed);
             observers.forEach(observer -> observer.onClose(closed));
@@ -240,14 +242,16 @@ public final class RecipeClient {
 
     /**
      * Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. A
-     * record of version 2 first passes the {@link VersionGate}.
+     * record of a later version than 1 first passes its {@link VersionGate}.
      */
     public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
-        if (ReplicatedState.versionOf(record) == 1 || versions.isOpen()) {
+        int version = ReplicatedState.versionOf(record);
+        VersionGate gate = version == 3 ? version3 : version2;
+        if (version == 1 || gate.isOpen()) {
             host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
             return;
         }
-        runLocked(() -> versions.whenOpen(failure -> {
+        runLocked(() -> gate.whenOpen(failure -> {
             if (failure == null) {
                 host.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
             } else {
@@ -346,8 +350,14 @@ public final class RecipeClient {
         return claims;
     }
 
+    /** Returns the gate of mount version 2. */
     public VersionGate versions() {
-        return versions;
+        return version2;
+    }
+
+    /** Returns the gate of mount version 3. While it is closed, what worked before must use the older records. */
+    public VersionGate version3() {
+        return version3;
     }
 
     public Outbox outbox() {

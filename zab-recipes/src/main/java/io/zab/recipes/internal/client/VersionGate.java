@@ -4,12 +4,11 @@ import io.zab.DeadlinePassedException;
 import io.zab.OverloadedException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds operations back until version 2 of the mount is active, and asks for its activation meanwhile. The node itself
+ * Holds operations back until a version of the mount is active, and asks for its activation meanwhile. The node itself
  * would hold all later records back behind such a record, including those that keep the session alive. All methods but
  * {@link #isOpen} run under the client's monitor.
  */
@@ -19,27 +18,31 @@ public final class VersionGate {
     private record Waiting(Outbox.Waiter waiter, long untilNanos) {}
 
     private final RecipeClient client;
+    private final int version;
+    private final String release;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private volatile boolean open;
-    private boolean polling;
+    private volatile boolean polling;
 
-    VersionGate(RecipeClient client) {
+    /** @param release the first release of zab that has the version */
+    VersionGate(RecipeClient client, int version, String release) {
+        this.version = version;
+        this.release = release;
         this.client = client;
     }
 
-    /** Returns whether a record of version 2 may be proposed at once. Any thread. */
+    /** Returns whether a record of this version may be proposed at once. Any thread. */
     public boolean isOpen() {
-        return open;
+        return client.host().activeVersion() >= version && !polling;
     }
 
     /**
-     * Calls the waiter with null once version 2 is active, possibly before this method returns. After the propose timeout
+     * Calls the waiter with null once the version is active, possibly before this method returns. After the propose timeout
      * it gets an exception that names the nodes which hold the version back. Waiters are called in order.
      */
     public void whenOpen(Outbox.Waiter waiter) {
         if (client.isClosed()) {
             waiter.done(client.closedException());
-        } else if (open) {
+        } else if (isOpen()) {
             waiter.done(null);
         } else if (waiting.size() >= Limits.CLAIMS_PER_SESSION) {
             waiter.done(new OverloadedException("Not applied: " + waiting.size() + " operations already wait, because "
@@ -56,12 +59,11 @@ public final class VersionGate {
     }
 
     private void poll() {
-        boolean active = client.host().activeVersion() >= ReplicatedState.VERSION;
+        boolean active = client.host().activeVersion() >= version;
         long now = client.scheduler().now();
         while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
             waiting.removeFirst().waiter().done(active ? null : inactive());
         }
-        open = active;
         polling = !waiting.isEmpty();
         if (polling) {
             client.host().requestVersion();
@@ -70,7 +72,7 @@ public final class VersionGate {
     }
 
     private DeadlinePassedException inactive() {
-        return new DeadlinePassedException("Not applied: this feature needs zab 0.3.0 on every node, and "
+        return new DeadlinePassedException("Not applied: this feature needs zab " + release + " on every node, and "
                 + client.host().describeInactiveVersion());
     }
 

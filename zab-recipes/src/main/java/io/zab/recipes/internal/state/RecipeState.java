@@ -62,8 +62,8 @@ public abstract class RecipeState<C> {
     protected abstract List<Table<?, ?>> tables();
 
     /**
-     * Returns the part that holds what mount version 2 adds to this recipe, or null. The commands and rows of a part of
-     * version 1 never change.
+     * Returns the part that holds what a later mount version adds to this one, or null. The commands and rows of a
+     * released part never change.
      */
     protected @Nullable RecipeState<?> extension() {
         return null;

@@ -21,10 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
     /** The newest version of the mount. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
 
     /** The parts of mount version 2 have this code or a higher one. */
     public static final int FIRST_CODE_OF_VERSION_2 = 16;
+
+    /** The parts of mount version 3 have this code or a higher one. */
+    public static final int FIRST_CODE_OF_VERSION_3 = 32;
 
     /** In the order of their codes. */
     private final List<RecipeState<?>> parts = new ArrayList<>();
@@ -35,7 +38,7 @@ public final class ReplicatedState {
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
-    /** The snapshot's version. It stays 1, which 0.2.0 reads, until a record of version 2 has been applied. */
+    private final Upgrade upgrade = new Upgrade(this);
     private int version = 1;
 
     private long zxid;
@@ -45,6 +48,7 @@ public final class ReplicatedState {
     public ReplicatedState() {
         add(timers);
         add(sessions);
+        add(upgrade);
     }
 
     /** Adds a part and its extension. */
@@ -71,9 +75,26 @@ public final class ReplicatedState {
         return sessions;
     }
 
+    /**
+     * Returns the highest mount version of the accepted records, including the one being applied. It is replicated, so a
+     * part may choose its rules by it. Snapshots have this version.
+     */
+    public int version() {
+        return version;
+    }
+
+    /** Returns a record whose only effect is to raise {@link #version} to {@link #VERSION}. */
+    public byte[] upgradeRecord() {
+        return upgrade.encode(new Upgrade.Command());
+    }
+
     /** Returns the mount version that a record needs. */
     public static int versionOf(byte[] record) {
-        return record.length > 0 && record[0] >= FIRST_CODE_OF_VERSION_2 ? 2 : 1;
+        return record.length == 0 ? 1 : versionOfPart(record[0]);
+    }
+
+    private static int versionOfPart(int code) {
+        return code >= FIRST_CODE_OF_VERSION_3 ? 3 : code >= FIRST_CODE_OF_VERSION_2 ? 2 : 1;
     }
 
     RecipeState<?> part(int code) {
@@ -95,9 +116,11 @@ public final class ReplicatedState {
         if (part == null) {
             return MALFORMED;
         }
+        int before = version;
+        version = Math.max(version, versionOf(record));
         Object result = part.decodeAndApply(record);
-        if (!(result instanceof Refusal)) {
-            version = Math.max(version, versionOf(record));
+        if (result instanceof Refusal) {
+            version = before;
         }
         parts.forEach(RecipeState::finishRecord);
         return result;
@@ -266,8 +289,9 @@ public final class ReplicatedState {
 
     private List<Table<?, ?>> tables(int ofVersion) {
         return parts.stream()
-                .filter(part -> ofVersion > 1 || part.code() < FIRST_CODE_OF_VERSION_2)
+                .filter(part -> versionOfPart(part.code()) <= ofVersion)
                 .flatMap(part -> part.tables().stream())
+                .filter(table -> table.firstVersion() <= ofVersion)
                 .toList();
     }
 }

@@ -21,11 +21,25 @@ public final class Table<K extends Comparable<K>, V> {
     private final ToLongBiFunction<K, V> charge;
     private PersistentMap<K, V> rows = PersistentMap.empty();
     private long bytes;
+    private int firstVersion = 1;
 
     public Table(Codec<K> keys, Codec<V> values, ToLongBiFunction<K, V> charge) {
         this.keys = keys;
         this.values = values;
         this.charge = charge;
+    }
+
+    /**
+     * Leaves this table out of snapshots before a mount version, so that an older part can gain it. It must stay empty
+     * while {@link ReplicatedState#version} is lower.
+     */
+    public Table<K, V> since(int version) {
+        firstVersion = version;
+        return this;
+    }
+
+    int firstVersion() {
+        return firstVersion;
     }
 
     /** Returns the charge for a row that holds this text. */

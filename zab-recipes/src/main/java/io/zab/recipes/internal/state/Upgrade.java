@@ -1,0 +1,23 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import java.util.List;
+
+/** Marks the log position from which the rules of mount version 3 apply; see {@link ReplicatedState#version}. */
+final class Upgrade extends RecipeState<Upgrade.Command> {
+    record Command() {}
+
+    Upgrade(ReplicatedState state) {
+        super(state, ReplicatedState.FIRST_CODE_OF_VERSION_3, Codec.records(Command.class));
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        return true;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return List.of();
+    }
+}
