@@ -61,7 +61,7 @@ prepare() {
     "${apt[@]}" update
     "${apt[@]}" install -y --no-install-recommends chromium chromium-driver fonts-dejavu-core openssl
   fi
-  first=$(sed -n 's/^first-commit=//p' compatibility/baseline.properties)
+  first=$(sed -n 's/^0.1.0=//p' compatibility/baseline.properties)
   if ! git cat-file -e "$first^{commit}" 2>/dev/null; then
     echo "ci: WARNING: this checkout lacks the release commit $first, so upgrade tests are skipped" >&2
   fi

@@ -2,20 +2,24 @@
 # Builds the baseline release from git history and prints the directory that holds its jars. The jars are cached
 # under target/baseline, so only the first call builds.
 #
-#   compatibility/build-baseline.sh [--first] [MAVEN_OPTION ...]
+#   compatibility/build-baseline.sh [VERSION] [MAVEN_OPTION ...]
 #
-# With --first, it builds the project's first release instead.
+# With a version, it builds that earlier release instead.
 #
 # Exit status: 0 on success, 3 if the release's commit is not available (shallow clone or source archive).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 key=commit
-if [[ ${1-} == --first ]]; then
-  key=first-commit
+if [[ ${1-} == [0-9]* ]]; then
+  key=$1
   shift
 fi
 commit=$(sed -n "s/^$key=//p" compatibility/baseline.properties)
+if [[ -z $commit ]]; then
+  echo "compatibility/baseline.properties lists no earlier release $key. Omit the version to build the baseline." >&2
+  exit 2
+fi
 jars=$PWD/target/baseline/$commit
 
 if [[ ! -d $jars ]]; then
@@ -27,13 +31,22 @@ if [[ ! -d $jars ]]; then
   work=$(mktemp -d "$PWD/target/baseline/build.XXXXXX")
   trap 'rm -rf "$work"' EXIT
   git archive "$commit" | tar -x -C "$work"
+  # The release has its own .mvn folder, so Maven does not read that of the enclosing checkout.
+  export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS-}"
   (cd "$work" && mvn -B -q -Dquick -Dmaven.test.skip -Dmaven.source.skip "$@" package >&2)
 
   mkdir "$work/jars"
-  for jar in "$work"/zab-*/target/zab-*.jar; do
-    cp "$jar" "$work/jars/$(basename "${jar%/target/*}").jar"
+  for target in "$work"/zab-*/target; do
+    module=$(basename "${target%/target}")
+    # A program's runnable jar has no version in its name. A library's jar has no classifier after its version.
+    for jar in "$target/$module"{.jar,-*[0-9].jar,-*-SNAPSHOT.jar}; do
+      if [[ -f $jar ]]; then
+        cp "$jar" "$work/jars/$module.jar"
+        break
+      fi
+    done
   done
-  # Rename last, so that an interrupted build leaves no partial cache.
-  mv "$work/jars" "$jars"
+  # Rename last, so that an interrupted build leaves no partial cache. A concurrent build may have finished first.
+  [[ -d $jars ]] || mv "$work/jars" "$jars"
 fi
 echo "$jars"

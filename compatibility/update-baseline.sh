@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
-# compatibility/names, and adds data written by that release to compatibility/data and compatibility/recipes. Existing
+# compatibility/names, and adds data written by that release to compatibility/{data,recipes,zookeeper}. Existing
 # data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
@@ -15,6 +15,10 @@ version=$1
 commit=$(git rev-parse --verify "$2^{commit}")
 asm=9.9
 
+previous=$(sed -n 's/^version=//p; s/^commit=//p' compatibility/baseline.properties | paste -sd = -)
+if [[ $previous != "$version"=* ]]; then
+  echo "$previous" >>compatibility/baseline.properties
+fi
 properties=$(sed "s/^version=.*/version=$version/; s/^commit=.*/commit=$commit/" compatibility/baseline.properties)
 echo "$properties" >compatibility/baseline.properties
 jars=$(compatibility/build-baseline.sh)
@@ -39,7 +43,8 @@ run_on_release() {
 }
 javac -cp "$jars/zab-examples.jar" -d "$work/classes" \
   zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
-  zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture}.java \
+  zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version2Fixture}.java \
+  zab-zookeeper/src/test/java/io/zab/zookeeper/compatibility/{ZkFixtureWriter,ZkFixture}.java \
   zab-examples/src/test/java/io/zab/examples/PublicNames.java
 
 # add_fixtures FOLDER WRITER FIXTURE ...
@@ -57,8 +62,9 @@ add_fixtures() {
   done
   mv "$draft/archives" "$target"
 }
-add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop
+add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop recycled-segments
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
+add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file
 
 names=compatibility/names
 mkdir -p "$names"

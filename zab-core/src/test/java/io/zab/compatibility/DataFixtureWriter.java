@@ -35,6 +35,7 @@ public final class DataFixtureWriter {
             case "snapshot" -> writer.writeSnapshot();
             case "several-epochs" -> writer.writeSeveralEpochs();
             case "unclean-stop" -> writer.writeUncleanStop();
+            case "recycled-segments" -> writer.writeRecycledSegments();
             default -> throw new IllegalArgumentException("Unknown fixture: " + args[0]);
         }
     }
@@ -59,8 +60,27 @@ public final class DataFixtureWriter {
         FixtureCluster cluster = new FixtureCluster(root, FixtureCluster.NO_SNAPSHOTS);
         cluster.startAll();
         write(cluster, 30);
+        haltWithProposalsInFlight(cluster, 100);
+    }
+
+    /** An unclean stop in directory format 3: there are spares, and stale bytes follow the log in its reused files. */
+    private void writeRecycledSegments() throws Exception {
+        FixtureCluster cluster = new FixtureCluster(root, 150);
+        cluster.startAll();
+        // A node keeps no spare before its first check of the free space, which comes after a second.
+        Thread.sleep(2000);
+        write(cluster, 540);
+        for (int id : FixtureCluster.IDS) {
+            if (!Files.readAllLines(cluster.dataDir(id).resolve("identity")).contains("format=3")) {
+                throw new IllegalStateException("Node " + id + " has reused no segment. Check the disk's free space");
+            }
+        }
+        haltWithProposalsInFlight(cluster, 10);
+    }
+
+    private void haltWithProposalsInFlight(FixtureCluster cluster, int proposals) {
         List<CompletableFuture<?>> inFlight = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < proposals; i++) {
             inFlight.add(proposeNext(cluster));
         }
         inFlight.get(0).join();

@@ -7,45 +7,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the commands, HTTP routes and meters of the baseline release still exist. */
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NameCompatibilityTest {
-    private static PublicNames current;
-
-    @BeforeAll
-    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    static void startNode(@TempDir Path data) throws IOException {
-        current = new PublicNames(data);
-    }
-
-    @AfterAll
-    static void stopNode() throws Exception {
-        current.close();
-    }
-
     @Test
     void programKeepsEveryReleasedCommandAndOption() throws IOException {
         assertNoneMissing(released("commands.txt"), PublicNames.commands());
     }
 
     @Test
-    void nodeKeepsEveryReleasedRoute() throws IOException {
-        List<String> routes = released("routes.txt");
-
-        assertNoneMissing(
-                routes,
-                current.routes(routes.stream().map(route -> route.split(" ")[1]).toList()));
+    void nodeKeepsEveryReleasedRouteAndMeter(@TempDir Path data) throws Exception {
+        try (PublicNames current = new PublicNames(data, false)) {
+            assertRoutesAndMeters("", current);
+        }
     }
 
     @Test
-    void nodeKeepsEveryReleasedMeterWithItsTags() throws IOException {
-        assertNoneMissing(released("meters.txt"), current.meters());
+    @Tag("integration")
+    void zookeeperServeKeepsEveryReleasedRouteAndMeter(@TempDir Path data) throws Exception {
+        try (PublicNames current = new PublicNames(data, true)) {
+            assertRoutesAndMeters("zookeeper-", current);
+        }
+    }
+
+    private static void assertRoutesAndMeters(String prefix, PublicNames current) throws IOException {
+        List<String> routes = released(prefix + "routes.txt");
+        assertNoneMissing(
+                routes,
+                current.routes(routes.stream().map(route -> route.split(" ")[1]).toList()));
+        assertNoneMissing(released(prefix + "meters.txt"), current.meters());
     }
 
     private static List<String> released(String list) throws IOException {

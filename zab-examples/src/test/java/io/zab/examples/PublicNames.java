@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 public final class PublicNames implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final Pattern COMMAND = Pattern.compile("(?m)^ {2}([a-z]+) {2,}\\S");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^ {2}([a-z][a-z-]*)(?: {2,}|\\R {4,})\\S");
     private static final Pattern OPTION = Pattern.compile("(?m)^(?: {2}(-\\w), | {6})(--[\\w-]+)");
     private static final Pattern LISTENING = Pattern.compile("is listening at (http://\\S+)");
     /** The values of these labels depend on the cluster or the application. */
@@ -42,15 +42,25 @@ public final class PublicNames implements AutoCloseable {
     private final Process node;
     private final URI http;
 
-    /** Starts a node in its own process. */
-    PublicNames(Path data) throws IOException {
-        List<Integer> ports = FreePorts.find(2);
+    /** Starts {@code node}, or else {@code zookeeper serve}, in its own process. */
+    PublicNames(Path data, boolean zookeeper) throws IOException {
+        List<Integer> ports = FreePorts.find(3);
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(List.of("node", "--id", "1", "--data", data.toString(), "--http", "" + ports.get(0)));
-        command.addAll(List.of("--cluster", "1=127.0.0.1:" + ports.get(1) + ",2=127.0.0.1:" + peer.getLocalPort()));
-        command.addAll(List.of("--until-stdin-closes", "--log", "error"));
+        String own = "1=127.0.0.1:" + ports.get(1);
+        String other = "2=127.0.0.1:" + peer.getLocalPort();
+        if (zookeeper) {
+            Files.writeString(Files.createDirectories(data).resolve("myid"), "1");
+            List<String> lines = List.of(
+                    "dataDir=" + data.toString().replace('\\', '/'),
+                    "server." + own + ":3888;127.0.0.1:" + ports.get(2),
+                    "server." + other + ":3888");
+            command.addAll(List.of("zookeeper", "serve", "" + Files.write(data.resolve("zoo.cfg"), lines)));
+        } else {
+            command.addAll(List.of("node", "--id", "1", "--data", data.toString(), "--cluster", own + "," + other));
+        }
+        command.addAll(List.of("--http", "" + ports.get(0), "--until-stdin-closes", "--log", "error"));
         node = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -67,9 +77,11 @@ public final class PublicNames implements AutoCloseable {
     public static void main(String[] args) throws Exception {
         Path out = Path.of(args[2]);
         Files.write(out.resolve("commands.txt"), commands());
-        try (PublicNames names = new PublicNames(Path.of(args[1]))) {
-            Files.write(out.resolve("routes.txt"), names.routes(Files.readAllLines(Path.of(args[0]))));
-            Files.write(out.resolve("meters.txt"), names.meters());
+        for (String prefix : List.of("", "zookeeper-")) {
+            try (PublicNames names = new PublicNames(Path.of(args[1], prefix + "data"), !prefix.isEmpty())) {
+                Files.write(out.resolve(prefix + "routes.txt"), names.routes(Files.readAllLines(Path.of(args[0]))));
+                Files.write(out.resolve(prefix + "meters.txt"), names.meters());
+            }
         }
     }
 

@@ -32,12 +32,9 @@ public final class BaselineRelease {
         return jar("zab.baseline.jar");
     }
 
-    /**
-     * Like {@link #exampleJar()}, for release 0.1.0, which has no TLS, recipes or dynamic membership. Its system
-     * property is {@code zab.first.jar}.
-     */
-    public static Path firstExampleJar() throws IOException, InterruptedException {
-        return jar("zab.first.jar", "--first");
+    /** Like {@link #exampleJar()}, for an earlier release. Its system property is {@code zab.VERSION.jar}. */
+    public static Path exampleJar(String version) throws IOException, InterruptedException {
+        return jar("zab." + version + ".jar", version);
     }
 
     private static synchronized Path jar(String property, String... options) throws IOException, InterruptedException {

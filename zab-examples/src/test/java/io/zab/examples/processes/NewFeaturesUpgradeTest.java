@@ -90,7 +90,7 @@ class NewFeaturesUpgradeTest {
         arguments.addAll(
                 List.of("--data", directory.resolve("" + id).toString(), "--http", "" + http, "--until-stdin-closes"));
         ChildJvm node = new ChildJvm(
-                BaselineRelease.exampleJar().toString(),
+                BaselineRelease.exampleJar("0.2.0").toString(),
                 "io.zab.examples.Main",
                 arguments,
                 directory.resolve(id + ".log"),

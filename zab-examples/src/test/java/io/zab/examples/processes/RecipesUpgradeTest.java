@@ -57,7 +57,7 @@ class RecipesUpgradeTest {
     static void buildBaseline() throws Exception {
         URL testClasses =
                 BaselineLauncher.class.getProtectionDomain().getCodeSource().getLocation();
-        baseline = BaselineRelease.firstExampleJar() + File.pathSeparator + Path.of(testClasses.toURI());
+        baseline = BaselineRelease.exampleJar("0.1.0") + File.pathSeparator + Path.of(testClasses.toURI());
     }
 
     @BeforeEach

@@ -10,12 +10,14 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkGroup;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -61,6 +63,9 @@ class RecipeDataCompatibilityTest {
             Coordination zab = cluster.get(1);
             assertStoredValuesAreUsed(zab);
             assertShortTimersFire(zab);
+            if (!fixture.getParent().endsWith("0.2.0")) {
+                assertVersion2StateIsKept(cluster);
+            }
 
             // The long timers have not fired with the short ones.
             assertThat(RecipeFixture.jobs(zab).stats().join().delayed()).isOne();
@@ -100,6 +105,36 @@ class RecipeDataCompatibilityTest {
         assertThat(zab.lock(EXPIRING + "suspected").tryAcquire(DEADLINE).join()).isPresent();
         assertThat(zab.lock(EXPIRING + "live").tryAcquire(DEADLINE).join()).isPresent();
         assertThat(zab.config().get(EXPIRING + "key").join()).isEmpty();
+    }
+
+    private void assertVersion2StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            assertThat(Version2Fixture.describe(cluster.get(id)))
+                    .as("state of node %d", id)
+                    .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version2Fixture.STATE)));
+        }
+        Coordination zab = cluster.get(1);
+
+        WorkGroup tenants = Version2Fixture.tenants(zab);
+        CompletableFuture<String> stranger = new CompletableFuture<>();
+        CompletableFuture<String> returned = new CompletableFuture<>();
+        tenants.join("pod-2", 1, RecipeFixture.reportingTo(stranger)).joined().join();
+        tenants.join("pod-0", 1, RecipeFixture.reportingTo(returned));
+        assertThat(returned).succeedsWithin(DEADLINE).isEqualTo("tenant");
+        assertThat(stranger).isNotDone();
+
+        Version2Fixture.trigger(cluster, "failed", run -> {});
+        cluster.await(
+                "the job runs again",
+                () -> Version2Fixture.status(zab, "failed").lastSuccessTime().isPresent());
+
+        WorkQueue<String> mails = Version2Fixture.expiringMails(zab);
+        cluster.await(
+                "the take's attempt limit applies", () -> mails.stats().join().dead() == 1);
+        cluster.await("the key is forgotten", () -> {
+            Version2Fixture.offerOnce(mails, "forgotten", LONG);
+            return mails.stats().join().ready() == 1;
+        });
     }
 
     private static String take(WorkQueue<String> queue) {

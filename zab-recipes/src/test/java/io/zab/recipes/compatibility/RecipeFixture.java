@@ -5,15 +5,19 @@ import io.zab.Storage;
 import io.zab.ZabNodeBuilder;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.Hold;
 import io.zab.recipes.Overview;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What the writer and the reader of a recipe fixture share.
@@ -52,6 +56,21 @@ final class RecipeFixture {
 
     static WorkQueue<String> expiringJobs(Coordination zab) {
         return zab.queue(EXPIRING + "jobs", Codec.strings());
+    }
+
+    /** Returns a handler that reports the first item that it starts. */
+    static WorkHandler reportingTo(CompletableFuture<String> started) {
+        return new WorkHandler() {
+            @Override
+            public void start(String item, Hold hold) {
+                started.complete(item);
+            }
+
+            @Override
+            public CompletionStage<?> stop(String item) {
+                return CompletableFuture.completedFuture(null);
+            }
+        };
     }
 
     /** Describes the state that does not expire soon. It writes nothing. */

@@ -7,11 +7,9 @@ import io.zab.MetricsListener;
 import io.zab.Timeouts;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Hold;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
-import io.zab.recipes.work.WorkHandler;
 import io.zab.storage.Inspection;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -93,8 +90,11 @@ public final class RecipeFixtureWriter {
     private void fill(Path out) throws IOException {
         writeValues(cluster.get(1));
         takeHolds(cluster.get(1));
+        Version2Fixture.write(cluster);
         queueWaiters(cluster.get(2));
+        Files.write(out.resolve(Version2Fixture.STATE), Version2Fixture.describe(cluster.get(1)));
         startShortTimers();
+        Version2Fixture.startShortTimers(cluster.get(1), SHORT);
         Files.write(out.resolve(RecipeFixture.STATE), RecipeFixture.describe(cluster.get(1)));
     }
 
@@ -129,17 +129,7 @@ public final class RecipeFixtureWriter {
 
         CompletableFuture<String> started = new CompletableFuture<>();
         zab.workGroup("shards").put("shard", 2).join();
-        zab.workGroup("shards").join(1, new WorkHandler() {
-            @Override
-            public void start(String item, Hold hold) {
-                started.complete(item);
-            }
-
-            @Override
-            public CompletionStage<?> stop(String item) {
-                return CompletableFuture.completedFuture(null);
-            }
-        });
+        zab.workGroup("shards").join(1, RecipeFixture.reportingTo(started));
         started.join();
     }
 

@@ -4,12 +4,10 @@ import static io.zab.examples.tools.demo.ClusterUnderLoad.DEADLINE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.compatibility.EqualState;
 import io.zab.server.client.NodeClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -126,35 +124,12 @@ final class RecipeLoad implements AutoCloseable {
     void assertEqualState() throws Exception {
         turn.acquire();
         try {
-            Map<String, Map<Integer, byte[]>> statesByZxid = new HashMap<>();
-            long deadline = System.nanoTime() + DEADLINE.toNanos();
-            for (int attempt = 0; ; attempt++) {
-                assertThat(deadline - System.nanoTime())
-                        .as("time left for backups of all nodes at one zxid")
-                        .isPositive();
-                NodeProcess node = nodes.get(attempt % nodes.size());
-                NodeClient.Answer backup = client.send(node.http(), "POST", "/backup", new byte[0], DEADLINE);
-                if (backup.status() != 200) {
-                    continue;
-                }
-                Map<Integer, byte[]> states = statesByZxid.computeIfAbsent(backup.etag(), zxid -> new HashMap<>());
-                byte[] state = withoutHead(backup.body());
-                states.forEach((other, expected) -> assertThat(Arrays.mismatch(state, expected))
-                        .as("first byte in which nodes %d and %d differ at %s", node.id(), other, backup.etag())
-                        .isEqualTo(-1));
-                states.put(node.id(), state);
-                if (states.size() == nodes.size()) {
-                    return;
-                }
-            }
+            EqualState.assertOn(
+                    nodes.size(),
+                    id -> EqualState.backup(client, nodes.get(id - 1).http()));
         } finally {
             turn.release();
         }
-    }
-
-    /** The head's length follows the magic number and the checksum. */
-    private static byte[] withoutHead(byte[] backup) {
-        return Arrays.copyOfRange(backup, ByteBuffer.wrap(backup).getInt(2 * Integer.BYTES), backup.length);
     }
 
     /** Stops the rounds, and checks that tokens only grew and that no acknowledged key or message is lost. */

@@ -27,7 +27,7 @@ class TlsMigrationTest {
 
     @BeforeAll
     static void buildBaseline() throws Exception {
-        baseline = BaselineRelease.firstExampleJar().toString();
+        baseline = BaselineRelease.exampleJar("0.1.0").toString();
     }
 
     @Test

@@ -1,0 +1,59 @@
+package io.zab.examples.compatibility;
+
+import static io.zab.server.ChildJvm.DEADLINE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.server.client.NodeClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Compares nodes by their backups, which hold the state and the active version of every mount. */
+public final class EqualState {
+    // A backup's head starts with a magic number and a checksum.
+    private static final int HEAD_LENGTH_OFFSET = 8;
+    private static final int ZXID_OFFSET = 12;
+
+    public interface BackupSource {
+        /** Returns a new backup of a node, or nothing if the node cannot take one now. */
+        Optional<byte[]> backup(int id) throws Exception;
+    }
+
+    private EqualState() {}
+
+    /** Takes backups of nodes 1 to {@code nodes} until all have one at the same zxid. Stop the writers first. */
+    public static void assertOn(int nodes, BackupSource source) throws Exception {
+        Map<Long, Map<Integer, ByteBuffer>> statesByZxid = new HashMap<>();
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        for (int attempt = 0; ; attempt++) {
+            assertThat(deadline - System.nanoTime())
+                    .as("time left for backups of all nodes at one zxid")
+                    .isPositive();
+            int id = 1 + attempt % nodes;
+            Optional<byte[]> backup = source.backup(id);
+            if (backup.isEmpty()) {
+                continue;
+            }
+            ByteBuffer state = ByteBuffer.wrap(backup.get());
+            long zxid = state.getLong(ZXID_OFFSET);
+            state.position(state.getInt(HEAD_LENGTH_OFFSET));
+            Map<Integer, ByteBuffer> states = statesByZxid.computeIfAbsent(zxid, any -> new HashMap<>());
+            states.forEach((other, expected) -> assertThat(state.mismatch(expected))
+                    .as("first byte in which nodes %d and %d differ at zxid %x", id, other, zxid)
+                    .isEqualTo(-1));
+            states.put(id, state);
+            if (states.size() == nodes) {
+                return;
+            }
+        }
+    }
+
+    /** Takes a backup through a node's HTTP API. */
+    public static Optional<byte[]> backup(NodeClient client, URI node) throws IOException, InterruptedException {
+        NodeClient.Answer answer = client.send(node, "POST", "/backup", new byte[0], DEADLINE);
+        return answer.status() == 200 ? Optional.of(answer.body()) : Optional.empty();
+    }
+}

@@ -1,0 +1,223 @@
+package io.zab.examples.compatibility;
+
+import static io.zab.server.ChildJvm.DEADLINE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.zookeeper.ZooDefs.Ids.CREATOR_ALL_ACL;
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.apache.zookeeper.ZooDefs.Ids.READ_ACL_UNSAFE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.ChildJvm;
+import io.zab.server.client.NodeClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Upgrades {@code zookeeper serve} while one session stays with each node, and a further one moves between them. */
+@Tag("long")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
+class ZookeeperUpgradeTest extends ProcessUpgrade {
+    private static final int SESSION_MILLIS = 120_000;
+    private static final int STEPS = 5;
+
+    /** A client, and the paths that its one-time watches and its persistent watch have reported. */
+    private record Session(ZooKeeper client, List<String> oneTime, List<String> persistent) {}
+
+    private interface Calls {
+        void run() throws Exception;
+    }
+
+    private final NodeClient http = new NodeClient();
+    private final List<Session> sessions = new ArrayList<>();
+    private final List<String> acknowledged = new ArrayList<>();
+    private final List<String> steps = new ArrayList<>();
+    private List<Integer> ports;
+
+    @AfterEach
+    void closeClients() throws InterruptedException {
+        for (Session session : sessions) {
+            session.client().close();
+        }
+    }
+
+    @Test
+    void sessionsKeepTheirEphemeralNodesAndWatches() throws Exception {
+        ports = FreePorts.find(3 * IDS.size());
+        startBaseline();
+        for (int id : IDS) {
+            open(address(id));
+        }
+        open(IDS.stream().map(this::address).collect(Collectors.joining(",")));
+
+        upgrade();
+
+        assertThat(steps).hasSize(STEPS);
+        ZooKeeper leaving = sessions.remove(IDS.size()).client();
+        leaving.close();
+        await("the end of the closed session's node", () -> client(1).exists(member(leaving), false) == null);
+    }
+
+    private void open(String servers) throws Exception {
+        ZooKeeper client = new ZooKeeper(servers, SESSION_MILLIS, event -> {});
+        Session session = new Session(client, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+        sessions.add(session);
+        client.addAuthInfo("digest", "alice:secret".getBytes(UTF_8));
+        Watcher oneTime = recordingTo(session.oneTime());
+        Watcher persistent = recordingTo(session.persistent());
+        retry(() -> {
+            ensure(client, "/steps", CreateMode.PERSISTENT);
+            ensure(client, "/signal", CreateMode.PERSISTENT);
+            ensure(client, member(client), CreateMode.EPHEMERAL);
+            client.addWatch("/signal", persistent, AddWatchMode.PERSISTENT_RECURSIVE);
+            for (int step = 0; step < STEPS; step++) {
+                client.exists("/steps/" + step, oneTime);
+            }
+        });
+    }
+
+    @Override
+    ChildJvm launch(int id, String classPath) throws IOException {
+        Files.writeString(home(id).resolve("myid"), "" + id);
+        List<String> lines = new ArrayList<>(List.of("dataDir=" + home(id), "maxSessionTimeout=" + SESSION_MILLIS));
+        IDS.forEach(
+                each -> lines.add("server." + each + "=127.0.0.1:" + ports.get(2 + each) + ":3888;" + address(each)));
+        Path zooCfg = Files.write(home(id).resolve("zoo.cfg"), lines);
+        List<String> arguments = List.of(
+                "zookeeper", "serve", zooCfg.toString(), "--http", api(id).getAuthority(), "--until-stdin-closes");
+        return new ChildJvm(classPath, "io.zab.server.Main", arguments, home(id).resolve("log"), false);
+    }
+
+    @Override
+    int leaderSeenBy(int id) throws InterruptedException {
+        try {
+            return http.get(api(id), "/health/ready", DEADLINE).status() == 200
+                            && http.get(api(id), "/members", DEADLINE).json().get("leader") instanceof Number leader
+                    ? leader.intValue()
+                    : 0;
+        } catch (IOException e) {
+            return 0; // The node is starting.
+        }
+    }
+
+    @Override
+    boolean tryRound(int id, String name) throws Exception {
+        ZooKeeper client = client(id);
+        String path = "/" + name;
+        return attempt(() -> {
+            acknowledged.add(client.create(path, name.getBytes(UTF_8), CREATOR_ALL_ACL, CreateMode.PERSISTENT));
+            for (CreateMode mode : CreateMode.values()) {
+                long ttl = mode.isTTL() ? 3_600_000 : -1;
+                acknowledged.add(client.create(path + "/" + mode, null, OPEN_ACL_UNSAFE, mode, new Stat(), ttl));
+            }
+            Op create = Op.create(path + "/deleted", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            client.multi(List.of(Op.check(path, 0), create, Op.setData(path, new byte[1], 0)));
+            client.delete(path + "/deleted", 0);
+            // Both versions must also agree on the writes that fail.
+            assertThatThrownBy(() -> client.multi(List.of(create, Op.check(path, 0))))
+                    .isInstanceOfAny(
+                            KeeperException.BadVersionException.class, KeeperException.ConnectionLossException.class);
+            client.setACL(path, READ_ACL_UNSAFE, 0);
+            assertThatThrownBy(() -> client.setData(path, null, -1))
+                    .isInstanceOfAny(
+                            KeeperException.NoAuthException.class, KeeperException.ConnectionLossException.class);
+            try (ZooKeeper visitor = new ZooKeeper(address(id), SESSION_MILLIS, event -> {})) {
+                visitor.create(path + "-visitor", null, OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            }
+        });
+    }
+
+    @Override
+    void verifyStep() throws Exception {
+        String step = "/steps/" + steps.size();
+        steps.add(step);
+        retry(() -> ensure(client(1), step, CreateMode.PERSISTENT));
+        for (Session session : sessions) {
+            ZooKeeper client = session.client();
+            // A persistent watch misses the changes during a disconnection, so the write is repeated.
+            int before = session.persistent().size();
+            await(
+                    "the persistent watch",
+                    () -> attempt(() -> client.setData("/signal", null, -1))
+                            && session.persistent().size() > before);
+            await("the watch of " + step, () -> session.oneTime().equals(steps));
+            retry(() -> {
+                assertThat(client.getEphemerals()).contains(member(client));
+                for (String path : acknowledged) {
+                    assertThat(client.exists(path, false)).as(path).isNotNull();
+                }
+            });
+        }
+    }
+
+    @Override
+    void assertEqualState() throws Exception {
+        EqualState.assertOn(IDS.size(), id -> EqualState.backup(http, api(id)));
+    }
+
+    private static Watcher recordingTo(List<String> paths) {
+        return event -> {
+            if (event.getPath() != null) {
+                paths.add(event.getPath());
+            }
+        };
+    }
+
+    private static void ensure(ZooKeeper client, String path, CreateMode mode) throws Exception {
+        try {
+            client.create(path, null, OPEN_ACL_UNSAFE, mode);
+        } catch (KeeperException.NodeExistsException e) {
+            // Another client or an earlier attempt has created it.
+        }
+    }
+
+    private void retry(Calls calls) throws Exception {
+        await("a connection", () -> attempt(calls));
+    }
+
+    /** Returns false if the connection was lost. An expired session fails the test. */
+    private static boolean attempt(Calls calls) throws Exception {
+        try {
+            calls.run();
+            return true;
+        } catch (KeeperException.ConnectionLossException e) {
+            return false;
+        }
+    }
+
+    private static String member(ZooKeeper client) {
+        return "/member-" + client.getSessionId();
+    }
+
+    private ZooKeeper client(int id) {
+        return sessions.get(id - 1).client();
+    }
+
+    private String address(int id) {
+        return "127.0.0.1:" + ports.get(id - 1);
+    }
+
+    private URI api(int id) {
+        return URI.create("http://127.0.0.1:" + ports.get(5 + id));
+    }
+}
