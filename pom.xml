@@ -446,6 +446,7 @@
                 <exclude>io.zab.collect</exclude>
                 <exclude>io.zab.concurrent</exclude>
                 <exclude>io.zab.protocol</exclude>
+                <exclude>io.zab.embedded.internal</exclude>
                 <exclude>io.zab.recipes.internal</exclude>
                 <exclude>io.zab.runtime</exclude>
                 <exclude>io.zab.spring.internal</exclude>
@@ -677,7 +678,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
+              <excludePackageNames>io.zab.embedded.internal:io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
+      <artifactId>zab-embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
       <artifactId>zab-micrometer</artifactId>
     </dependency>
     <dependency>

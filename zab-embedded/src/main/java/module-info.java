@@ -1,5 +1,5 @@
 /** A node with its transport and the recipes in one object. Start with {@link io.zab.embedded.Zab}. */
-@SuppressWarnings("requires-automatic") // cron-utils is not a named module
+@SuppressWarnings({"requires-automatic", "module"}) // cron-utils is not a named module; the starter is built later
 module io.zab.embedded {
     requires transitive io.zab.recipes;
     requires com.cronutils;
@@ -8,4 +8,6 @@ module io.zab.embedded {
     requires static org.jspecify;
 
     exports io.zab.embedded;
+    exports io.zab.embedded.internal to
+            io.zab.spring;
 }

@@ -1,9 +1,11 @@
 package io.zab.protocol;
 
+import io.zab.PeerId;
 import io.zab.message.Configuration;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.FormationId;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +31,7 @@ public final class SettingsCheck {
                         + ". Correct the setting, or give this node the right directory or an empty one";
             }
         }
-        Configuration formed = null;
-        for (ConfigurationEntry entry : configurations) {
-            formed = entry.sealed() ? entry.configuration() : formed;
-        }
+        Configuration formed = lastSealed(configurations);
         if (formed == null) {
             return null;
         }
@@ -44,12 +43,30 @@ public final class SettingsCheck {
                             : "Records committed by this peer could be too large for the others")
                     + "; set payloadBytesMax(" + formed.payloadBytesMax() + ") on every peer";
         }
-        if (settings.level() == 1 && !formed.voters().keySet().equals(settings.voters())) {
+        if (otherVoters(settings, configurations) != null) {
             return "the cluster was formed by the peers " + formed.voters().keySet() + ", here peers(...) lists "
                     + settings.voters()
                     + ". List the original peers, or use dynamicMembership() if the voters were changed or "
                     + "restored from a backup";
         }
         return null;
+    }
+
+    /** Returns the recorded voters if the settings must list them but do not; otherwise null. */
+    public static @Nullable Set<PeerId> otherVoters(PeerSettings settings, List<ConfigurationEntry> configurations) {
+        Configuration formed = lastSealed(configurations);
+        return formed != null
+                        && settings.level() == 1
+                        && !formed.voters().keySet().equals(settings.voters())
+                ? formed.voters().keySet()
+                : null;
+    }
+
+    private static @Nullable Configuration lastSealed(List<ConfigurationEntry> configurations) {
+        Configuration formed = null;
+        for (ConfigurationEntry entry : configurations) {
+            formed = entry.sealed() ? entry.configuration() : formed;
+        }
+        return formed;
     }
 }

@@ -6,6 +6,7 @@ import io.zab.MountListener;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.StartException;
+import io.zab.VoterMismatchException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.message.BootId;
@@ -144,8 +145,10 @@ public final class NodeStarter {
         }
         String contradiction = SettingsCheck.contradiction(config.peerSettings(boot), recovered.configurations());
         if (contradiction != null) {
-            throw new StartException("Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": "
-                    + contradiction);
+            String message =
+                    "Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": " + contradiction;
+            var voters = SettingsCheck.otherVoters(config.peerSettings(boot), recovered.configurations());
+            throw voters == null ? new StartException(message) : new VoterMismatchException(message, voters);
         }
         if (config.level() == 1 && config.addresses().size() == 2) {
             log.warn(

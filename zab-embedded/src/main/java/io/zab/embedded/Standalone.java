@@ -4,10 +4,12 @@ import io.zab.DataDirectoryException;
 import io.zab.Members;
 import io.zab.PeerId;
 import io.zab.StartException;
+import io.zab.VoterMismatchException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -38,8 +40,6 @@ public final class Standalone {
     public static ZabNode start(ZabNodeBuilder builder) {
         ZabNode node = open(builder);
         try {
-            requireData(node);
-            requireOnlyVoter(node);
             node.awaitMountsActive(READY_TIMEOUT);
             LOG.info("zab runs standalone: it opens no port, and coordinates nothing with other processes");
             return node;
@@ -56,16 +56,27 @@ public final class Standalone {
         }
     }
 
-    private static ZabNode open(ZabNodeBuilder builder) {
+    /** Like {@link #start}, but does not wait until the node is ready. */
+    public static ZabNode open(ZabNodeBuilder builder) {
+        ZabNode node = startWithoutNetwork(builder);
+        try {
+            requireData(node);
+            requireOnlyVoter(node);
+            return node;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    private static ZabNode startWithoutNetwork(ZabNodeBuilder builder) {
         // The in-memory network ignores the address, and the data directory does not store it.
         builder.id(ID).peers(ID + "=standalone:1").transport(new InMemoryNetwork().transport(ID));
         try {
             return builder.start();
-        } catch (StartException e) {
+        } catch (VoterMismatchException e) {
             // The node's own advice is about a peer list, which the caller does not have.
-            String message = String.valueOf(e.getMessage());
-            int advice = message.indexOf(", here peers(...) lists");
-            throw advice < 0 ? e : new StartException(message.substring(0, advice) + ". " + ADVICE, e);
+            throw new StartException(otherVoters(e.voters()), e);
         }
     }
 
@@ -84,8 +95,12 @@ public final class Standalone {
         Members members = node.admin().members();
         if (!members.voters().equals(Set.of(PeerId.of(ID)))
                 || !members.pendingVoters().isEmpty()) {
-            throw new StartException("The data directory belongs to a cluster with the voters "
-                    + (members.pendingVoters().isEmpty() ? members.voters() : members.pendingVoters()) + ". " + ADVICE);
+            throw new StartException(
+                    otherVoters(members.pendingVoters().isEmpty() ? members.voters() : members.pendingVoters()));
         }
+    }
+
+    private static String otherVoters(Collection<PeerId> voters) {
+        return "The data directory belongs to a cluster with the voters " + voters + ". " + ADVICE;
     }
 }

@@ -5,6 +5,11 @@ import io.zab.StartException;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.TransportSettings;
+import io.zab.embedded.internal.Values;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
 import io.zab.recipes.barrier.Barrier;
@@ -23,7 +28,7 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
-import io.zab.transport.Transport;
+import io.zab.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +36,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running node with its transport and its recipes. Thread-safe.
@@ -48,14 +52,12 @@ import org.jspecify.annotations.Nullable;
  * {@link StartException} and leaves nothing running.
  */
 public final class Zab implements AutoCloseable {
-    private final ZabNode node;
+    private final ManagedNode managed;
     private final Coordination recipes;
-    private final @Nullable Transport transport;
 
-    Zab(ZabNode node, Coordination recipes, @Nullable Transport transport) {
-        this.node = node;
-        this.recipes = recipes;
-        this.transport = transport;
+    private Zab(ManagedNode managed) {
+        this.managed = managed;
+        this.recipes = managed.coordination();
     }
 
     /**
@@ -109,7 +111,7 @@ public final class Zab implements AutoCloseable {
         properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));
         // The names above include the defaults, but leave out values that are not strings, such as a number or a path.
         properties.forEach((name, value) -> values.put(name.toString(), value.toString()));
-        return Launcher.start(values, setup);
+        return launch(values, setup);
     }
 
     /**
@@ -122,7 +124,13 @@ public final class Zab implements AutoCloseable {
 
     /** Like {@link #fromEnvironment()}, and lets {@code setup} add to the node. */
     public static Zab fromEnvironment(Consumer<ZabNodeBuilder> setup) {
-        return Launcher.start(System.getenv(), setup);
+        return launch(System.getenv(), setup);
+    }
+
+    static Zab launch(Map<String, String> source, Consumer<ZabNodeBuilder> setup) {
+        Values values = new Values(Launcher.ZAB).read(source);
+        return new Zab(new NodeSettings(values, ZabNode.builder(), new TransportSettings(NettyTransport.builder()))
+                .start(setup));
     }
 
     /**
@@ -132,12 +140,13 @@ public final class Zab implements AutoCloseable {
      * @param recipes the recipes that are mounted on this node
      */
     public static Zab of(ZabNode node, Coordination recipes) {
-        return new Zab(Objects.requireNonNull(node, "node"), Objects.requireNonNull(recipes, "recipes"), null);
+        return new Zab(new ManagedNode(
+                Objects.requireNonNull(node, "node"), Objects.requireNonNull(recipes, "recipes"), null));
     }
 
     /** Returns the node, for its status, health and administration. */
     public ZabNode node() {
-        return node;
+        return managed.node();
     }
 
     /** Returns the recipes, for code that takes a {@link Coordination}. */
@@ -245,17 +254,7 @@ public final class Zab implements AutoCloseable {
         try {
             recipes.finishBackgroundWork();
         } finally {
-            closeNode();
-        }
-    }
-
-    private void closeNode() {
-        try {
-            node.close();
-        } finally {
-            if (transport != null) {
-                transport.close();
-            }
+            managed.close();
         }
     }
 }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.StartException;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.Values;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -12,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +29,23 @@ class KeysTest {
     @Test
     void everyPropertyOfTheReleasedStarterIsAKey() throws IOException {
         List<String> names = Files.readAllLines(Path.of("../compatibility/names/properties.txt")).stream()
-                .filter(line -> line.startsWith("zab.") && !line.startsWith("zab.zookeeper."))
+                .filter(line -> line.startsWith("zab."))
                 .map(line -> line.split("\\s")[0])
                 .toList();
         assertThat(names).isNotEmpty().allMatch(name -> Key.named(name) != null);
+    }
+
+    @Test
+    void referenceHasOneRowPerKeyWithItsBuilderMethodAndFlag() throws IOException {
+        Stream<List<String>> rows = Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
+                .filter(line -> line.startsWith("| `zab."))
+                .map(line ->
+                        List.of(line.replaceAll("[` ]", "").split("\\|", -1)).subList(1, 4));
+
+        assertThat(rows)
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Key.values())
+                        .map(key -> List.of(key.toString(), key.option().replaceFirst(":.*", ""), key.flag()))
+                        .toList());
     }
 
     @Test
@@ -57,10 +74,10 @@ class KeysTest {
             zab.tls.bundle=nodes                  | zab.tls.bundle works only in Spring Boot
             zab.enabled=false                     | zab.enabled=false works only in Spring Boot
             zab.metrics.recipe-names[0]=a         | zab.metrics.recipe-names works only in Spring Boot
-            ZAB_ZOOKEEPER_ENABLED=true            | ZAB_ZOOKEEPER_ENABLED works only in Spring Boot
+            ZAB_ZOOKEEPER_ENABLED=true            | zab.zookeeper.enabled works only in Spring Boot
             zab.data-dir=${DATA}/zab              | zab.data-dir is
             zab.cluster=                          | zab.cluster=""
-            zab.payload-max=4GB                   | zab.payload-max is invalid
+            zab.payload-max=4GB                   | zab.payload-max is 4294967296B
             zab.segment-size=1KB                  | zab.segment-size is 1024
             zab.memory-budget=9999999999TB        | zab.memory-budget is
             zab.propose-timeout=soon              | zab.propose-timeout is "soon"
@@ -88,21 +105,23 @@ class KeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"zab.data-dir", "zab.dataDir", "zab.data_dir", "ZAB_DATADIR", "ZAB_DATA_DIR"})
     void keyIsFoundInEverySpelling(String name) {
-        assertThat(new Values(Map.of(name, "data ")).text(Key.DATA_DIR)).contains("data");
+        assertThat(new Values(Launcher.ZAB).read(Map.of(name, "data ")).text(Key.DATA_DIR))
+                .contains("data");
     }
 
     @Test
     void valuesHaveSpringBootsForms() {
-        Values values = new Values(Map.of(
-                "zab.peers[0]", "1=a:1",
-                "ZAB_PEERS_1_", "2=b:1",
-                "ZAB_PEERS_2", "3=c:1",
-                "zab.timeouts.leader", "900",
-                "zab.timeouts.follower", "2s",
-                "zab.recipes.lease", "PT1M",
-                "zab.payload-max", "2MB",
-                "zab.disk-reserve", "10",
-                "zab.observer", "ON"));
+        Values values = new Values(Launcher.ZAB)
+                .read(Map.of(
+                        "zab.peers[0]", "1=a:1",
+                        "ZAB_PEERS_1_", "2=b:1",
+                        "ZAB_PEERS_2", "3=c:1",
+                        "zab.timeouts.leader", "900",
+                        "zab.timeouts.follower", "2s",
+                        "zab.recipes.lease", "PT1M",
+                        "zab.payload-max", "2MB",
+                        "zab.disk-reserve", "10",
+                        "zab.observer", "ON"));
 
         assertThat(values.text(Key.PEERS)).contains("1=a:1,2=b:1,3=c:1");
         assertThat(values.duration(Key.LEADER_TIMEOUT)).contains(Duration.ofMillis(900));
@@ -140,7 +159,7 @@ class KeysTest {
                 "ZAB_LOCK_TOKEN", "5",
                 "ZABBIX_HOST", "monitor");
 
-        try (Zab zab = Launcher.start(environment, builder -> {})) {
+        try (Zab zab = Zab.launch(environment, builder -> {})) {
             assertThat(zab.node().status().ready()).isTrue();
         }
     }

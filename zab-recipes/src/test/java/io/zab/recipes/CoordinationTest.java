@@ -194,6 +194,6 @@ class CoordinationTest {
                 Coordination.create(CoordinationOptions.defaults().lease(Duration.ofSeconds(1)));
         assertThatThrownBy(() -> single("short").mount(tooShort.mount()).start())
                 .isInstanceOf(StartException.class)
-                .hasMessageStartingWith("The lease of the recipes is 1000 ms");
+                .hasMessageStartingWith("The recipes' lease(...) is 1000 ms");
     }
 }

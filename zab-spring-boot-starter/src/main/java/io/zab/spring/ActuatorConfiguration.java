@@ -2,6 +2,8 @@ package io.zab.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.PropertyException;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;

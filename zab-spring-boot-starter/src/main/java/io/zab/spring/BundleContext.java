@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.embedded.internal.PropertyException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import io.zab.ZabNode;
+import io.zab.embedded.internal.TypedText;
 import io.zab.spring.internal.actuate.BackupEndpoint;
 import io.zab.spring.internal.actuate.MembersEndpoint;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ final class EndpointConfiguration {
         Access access = Binder.get(environment)
                 .bind(MembersEndpoint.ACCESS, Access.class)
                 .orElse(Access.READ_ONLY);
-        return new MembersEndpoint(node, access == Access.UNRESTRICTED, PropertyException::withPropertyNames);
+        return new MembersEndpoint(node, access == Access.UNRESTRICTED, NodeOptions::withPropertyNames);
     }
 
     @Bean
@@ -41,8 +42,8 @@ final class EndpointConfiguration {
                 .orElse("");
         return new BackupEndpoint(
                 node,
-                directory.isBlank() ? null : NodeOptions.path(BackupEndpoint.DIRECTORY, directory),
-                PropertyException::withPropertyNames);
+                directory.isBlank() ? null : TypedText.path(BackupEndpoint.DIRECTORY, directory),
+                NodeOptions::withPropertyNames);
     }
 
     /** Yields to an endpoint "zab" of the application, because two endpoints with one id fail the start. */

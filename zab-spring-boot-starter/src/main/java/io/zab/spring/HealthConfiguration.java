@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import io.zab.ZabNode;
+import io.zab.embedded.internal.ManagedNode;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;

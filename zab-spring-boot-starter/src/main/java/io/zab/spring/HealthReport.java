@@ -17,7 +17,7 @@ record HealthReport(String status, Map<String, Object> details) {
         NodeHealth health = node.health();
         NodeStatus status = node.status();
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("reason", PropertyException.withPropertyNames(health.ready().reason()));
+        details.put("reason", NodeOptions.withPropertyNames(health.ready().reason()));
         details.put("id", status.id().value());
         details.put("role", status.role().name());
         details.put("epoch", status.epoch());
@@ -39,7 +39,7 @@ record HealthReport(String status, Map<String, Object> details) {
         details.put("safeToRestart", health.safeToRestart().ok());
         details.put(
                 "safeToRestartReason",
-                PropertyException.withPropertyNames(health.safeToRestart().reason()));
+                NodeOptions.withPropertyNames(health.safeToRestart().reason()));
         return new HealthReport(health.ready().ok() ? "UP" : health.live().ok() ? "OUT_OF_SERVICE" : "DOWN", details);
     }
 

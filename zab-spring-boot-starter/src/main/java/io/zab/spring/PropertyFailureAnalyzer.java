@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.embedded.internal.PropertyException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 

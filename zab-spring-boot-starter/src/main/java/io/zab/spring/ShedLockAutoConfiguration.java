@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.embedded.internal.ManagedNode;
 import io.zab.recipes.Coordination;
 import io.zab.spring.shedlock.ZabLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;

@@ -1,11 +1,16 @@
 package io.zab.spring;
 
 import io.zab.ClusterAdmin;
+import io.zab.DataDirectoryException;
 import io.zab.Mount;
 import io.zab.StateMachine;
+import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
+import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.PropertyException;
 import io.zab.recipes.Coordination;
 import io.zab.spring.internal.method.MethodLifecycle;
 import io.zab.transport.Transport;
@@ -51,6 +56,11 @@ public final class ZabAutoConfiguration {
         return new NodeEventPublisher(publisher);
     }
 
+    /**
+     * The node's life is that of this bean, not a lifecycle phase. Spring creates a bean before its dependents and
+     * destroys it after them, so they can use the node in their constructors and destroy methods. Spring destroys beans
+     * only after the web server has finished its requests.
+     */
     @Bean
     @Lazy(false) // The other nodes need this one for their quorum, even if this application has not used it yet.
     ManagedNode zabManagedNode(
@@ -67,26 +77,40 @@ public final class ZabAutoConfiguration {
         if (!ignored.isEmpty()) {
             LOG.warn("Ignoring {}: zab has no such properties. Check the spelling", ignored);
         }
-        Transport given = transport.getIfAvailable();
-        NodeOptions.requireComplete(properties, given != null);
+        NodeSettings settings = NodeOptions.settings(
+                NodeOptions.values(properties), transport.getIfAvailable(), bundles.getIfAvailable());
         OptionalMount zookeeper = optionalMount.getIfAvailable();
-        NodeOptions.ifSet(properties.zookeeper(), set -> set.requireHonoured(zookeeper != null));
-        ZabNodeBuilder builder = NodeOptions.builder(properties).listener(events);
-        mounts.orderedStream().forEach(builder::mount);
-        NodeOptions.ifSet(zookeeper, enabled -> builder.mount(enabled.mount()));
-        stateMachine.ifAvailable(builder::stateMachine);
-        Coordination coordination = Coordination.create(NodeOptions.recipes(properties.recipes()));
-        ManagedNode managed = properties.standalone()
-                ? ManagedNode.standalone(properties, builder, coordination)
-                : ManagedNode.start(
-                        properties,
-                        builder,
-                        coordination,
-                        given != null ? given : Transports.create(properties, bundles.getIfAvailable()));
-        if (zookeeper != null) {
-            managed.finishStart(zookeeper);
+        if (properties.zookeeper() != null) {
+            properties.zookeeper().requireHonoured(zookeeper != null);
         }
-        return managed;
+        ZabNodeBuilder builder = settings.builder().listener(events);
+        mounts.orderedStream().forEach(builder::mount);
+        stateMachine.ifAvailable(builder::stateMachine);
+        if (zookeeper == null) {
+            return start(settings);
+        }
+        builder.mount(zookeeper.mount());
+        ManagedNode managed = start(settings);
+        try {
+            zookeeper.afterStart();
+            return managed;
+        } catch (InterruptedException | RuntimeException e) {
+            managed.close();
+            throw e;
+        }
+    }
+
+    /** Passes every failure that concerns a property to {@link PropertyFailureAnalyzer}. */
+    private static ManagedNode start(NodeSettings settings) {
+        try {
+            return settings.start(builder -> {});
+        } catch (ZabException e) {
+            String original = String.valueOf(e.getMessage());
+            String message = NodeOptions.withPropertyNames(original);
+            throw e instanceof DataDirectoryException || !message.equals(original)
+                    ? new PropertyException(message, e)
+                    : e;
+        }
     }
 
     @Bean(destroyMethod = "")

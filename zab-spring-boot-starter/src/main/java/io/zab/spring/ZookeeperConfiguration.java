@@ -2,6 +2,7 @@ package io.zab.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.ManagedNode;
 import io.zab.micrometer.ZkMetrics;
 import io.zab.zookeeper.ZkServer;
 import org.springframework.beans.factory.BeanFactoryInitializer;

@@ -1,11 +1,13 @@
 package io.zab.spring;
 
-import static io.zab.spring.PropertyException.naming;
+import static io.zab.embedded.internal.PropertyException.naming;
 import static java.util.Objects.requireNonNullElse;
 
 import io.zab.Mount;
 import io.zab.StartException;
 import io.zab.ZabException;
+import io.zab.embedded.internal.PropertyException;
+import io.zab.embedded.internal.TypedText;
 import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkServerBuilder;
 import java.time.Duration;
@@ -50,19 +52,21 @@ final class ZookeeperMount implements OptionalMount {
         setPorts(builder, properties, bundles);
         setLimits(builder, properties);
         set("four-letter-words", properties.fourLetterWords(), builder::fourLetterWords);
-        set("super-digest", textOrNull(properties.superDigest()), builder::superDigest);
+        set(
+                "super-digest",
+                textOrNull(properties.superDigest()),
+                digest -> builder.superDigest(TypedText.value(digest)));
         set("sasl-users", properties.saslUsers(), users -> builder.saslUsers(requireResolved(users)));
         String file = textOrNull(properties.importFile());
         importTimeout = file == null ? null : importTimeout(node);
         if (file != null) {
-            builder.importTree(NodeOptions.path(PREFIX + "import-file", file));
+            builder.importTree(TypedText.path(PREFIX + "import-file", file));
         }
         try {
             server = builder.build();
         } catch (StartException e) {
             throw new PropertyException(
-                    PREFIX + "import-file is invalid: "
-                            + PropertyException.withPropertyNames(String.valueOf(e.getMessage())),
+                    PREFIX + "import-file is invalid: " + NodeOptions.withPropertyNames(String.valueOf(e.getMessage())),
                     e);
         }
     }
@@ -108,7 +112,8 @@ final class ZookeeperMount implements OptionalMount {
 
     private static void setPorts(
             ZkServerBuilder builder, ZookeeperProperties properties, @Nullable SslBundles bundles) {
-        String host = requireNonNullElse(textOrNull(properties.bindHost()), "127.0.0.1");
+        String host = requireNonNullElse(textOrNull(properties.bindHost()), "127.0.0.1")
+                .transform(TypedText::value);
         ZookeeperProperties.Tls tls = properties.tls();
         // Asking for TLS must not leave a port without it open.
         int plainPort = requireNonNullElse(properties.bindPort(), tls == null ? PLAIN_PORT : NO_PORT);
@@ -168,6 +173,12 @@ final class ZookeeperMount implements OptionalMount {
             if (PLACEHOLDER.matcher(password).find()) {
                 throw new IllegalArgumentException(
                         "The password of \"" + user + "\" contains a placeholder. Define its value");
+            }
+            if (!TypedText.value(password).equals(password) || password.matches("\\$\\(?[A-Z_]+\\)?")) {
+                LOG.warn(
+                        "{}sasl-users.{} seems to have quotes, spaces, a comment or a variable. They are part of the password",
+                        PREFIX,
+                        user);
             }
         });
         return passwords;

@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.embedded.internal.PropertyException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -26,7 +30,6 @@ import org.yaml.snakeyaml.Yaml;
 /** Checks the settings on the Spring Boot and Kubernetes pages, and the metadata for IDEs. */
 class DocumentedSettingsTest {
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern PROPERTY = Pattern.compile("`(zab\\.[a-z.-]+)`");
 
     @Test
     void firstExampleIsAStandaloneNodeInADevelopmentProfile() throws IOException {
@@ -48,6 +51,13 @@ class DocumentedSettingsTest {
                 .containsExactly(true, null);
     }
 
+    /** Checks the settings as the first voter would, without looking up the examples' hosts. */
+    private static void requireComplete(ZabProperties properties) {
+        Values values = NodeOptions.values(properties);
+        values.setDefault(Key.ID, "1");
+        assertThat(NodeOptions.settings(values, null, null).isStandalone()).isEqualTo(properties.standalone());
+    }
+
     /** Binds a YAML example, which must be complete with that many properties. */
     private static ZabProperties bindExample(int index, int size) throws IOException {
         byte[] example =
@@ -60,7 +70,7 @@ class DocumentedSettingsTest {
                 .bindOrCreate(
                         "zab", Bindable.of(ZabProperties.class), new NoUnboundElementsBindHandler(BindHandler.DEFAULT));
 
-        NodeOptions.requireComplete(properties, false);
+        requireComplete(properties);
         assertThat((Map<?, ?>) source.getSource()).hasSize(size);
         return properties;
     }
@@ -75,18 +85,20 @@ class DocumentedSettingsTest {
     }
 
     @Test
-    void metadataDescribesExactlyThePropertiesThatThePageLists() throws IOException {
+    void metadataDescribesExactlyThePropertiesThatTheTableLists() throws IOException {
         Object metadata = new Yaml()
                 .load(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
         List<?> properties = (List<?>) at(metadata, "properties");
-        String page = page("develop/spring-boot.md");
 
         assertThat(properties)
                 .allSatisfy(property ->
                         assertThat((String) at(property, "description")).endsWith("."));
         assertThat(properties.stream().map(property -> (String) at(property, "name")))
                 .filteredOn(name -> name.startsWith("zab."))
-                .hasSameElementsAs(matches(PROPERTY, page.substring(page.indexOf("\n## Properties"))));
+                .hasSameElementsAs(Stream.of(Key.values())
+                        .filter(key -> key.launchers().contains(Launcher.SPRING))
+                        .map(Key::toString)
+                        .toList());
     }
 
     @Test
@@ -112,7 +124,7 @@ class DocumentedSettingsTest {
             StandardEnvironment environment = environment(container, ordinal);
             ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
 
-            NodeOptions.requireComplete(properties, false);
+            requireComplete(properties);
             assertThat(IgnoredVariables.in(environment)).isEmpty();
             assertThat(properties.id()).isEqualTo(String.valueOf(ordinal));
             assertThat(properties.peers()).isEqualTo(peers);
@@ -152,7 +164,7 @@ class DocumentedSettingsTest {
         ZabProperties voters =
                 Binder.get(environment(at(voter, "spec.containers.0"), 1)).bindOrCreate("zab", ZabProperties.class);
 
-        NodeOptions.requireComplete(properties, false);
+        requireComplete(properties);
         assertThat(IgnoredVariables.in(environment)).isEmpty();
         assertThat(properties.observer()).isTrue();
         assertThat(properties.id()).isNull();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
+import io.zab.embedded.internal.NodeSettings;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
@@ -63,6 +64,8 @@ class PropertiesTest {
             zab.peers=${UNDEFINED_PEERS}         | zab.peers
             zab.data-dir=                        | zab.data-dir is missing
             zab.data-dir=${UNDEFINED_DIR}/zab    | zab.data-dir is "${UNDEFINED_DIR}/zab"
+            zab.data-dir=~/zab                   | zab.data-dir is "~/zab"
+            zab.data-dir=$VOLUME/zab             | zab.data-dir is "$VOLUME/zab"
             zab.data-dir=file:zab                | zab.data-dir is "file:zab"
             zab.cluster=a/b                      | zab.cluster="a/b" is not a valid name
             zab.startup-timeout=-1s              | zab.startup-timeout is
@@ -173,6 +176,7 @@ class PropertiesTest {
                 zab.data-dir=data
                 zab.cluster=billing
                 zab.priority=3
+                zab.tls.enabled=false
                 zab.propose-timeout=4s
                 zab.payload-max=5KB
                 zab.memory-budget=60MB
@@ -189,7 +193,8 @@ class PropertiesTest {
                 zab.recipes.release-on-disconnect=true
                 """);
 
-        assertThat(NodeOptions.builder(properties))
+        NodeSettings settings = NodeOptions.settings(NodeOptions.values(properties), null, null);
+        assertThat(settings.builder())
                 .usingRecursiveComparison()
                 .isEqualTo(ZabNode.builder()
                         .id(2)
@@ -209,7 +214,7 @@ class PropertiesTest {
                                 Timeouts.defaults().heartbeat(), Duration.ofSeconds(9), Duration.ofSeconds(8)))
                         .outstandingMax(10, 11 << 20)
                         .snapshotEvery(12, 13 << 20));
-        assertThat(NodeOptions.recipes(properties.recipes()))
+        assertThat(settings.recipes())
                 .usingRecursiveComparison()
                 .isEqualTo(CoordinationOptions.defaults()
                         .lease(Duration.ofSeconds(30))
@@ -232,6 +237,12 @@ class PropertiesTest {
         };
 
         assertThat(IgnoredVariables.in(environment)).containsExactly("ZAB_LEASE", "zab.recipe.lease");
+    }
+
+    @Test
+    void keyBehindAByteOrderMarkIsBound() {
+        assertThat(bind("\uFEFFzab.cluster=orders").cluster()).isEqualTo("orders");
+        assertThat(bind("\u00EF\u00BB\u00BFzab.cluster=orders").cluster()).isEqualTo("orders");
     }
 
     private static ZabProperties bind(String lines) {

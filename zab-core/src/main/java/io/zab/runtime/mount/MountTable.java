@@ -73,7 +73,7 @@ public final class MountTable {
         MountSpec mount = mounts.get(wanted.id());
         String uses = "the cluster uses version " + wanted.version() + " of " + wanted.label() + ", but this node ";
         if (mount == null) {
-            throw mismatch(uses + "was started without it");
+            throw mismatch(uses + "was started without it. Set mount(...) for \"" + wanted.name() + "\"");
         } else if (!mount.name().equals(wanted.name())) {
             throw mismatch(uses + "has \"" + mount.name() + "\" under that id");
         } else if (mount.version() < wanted.version()) {

@@ -295,7 +295,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
         Duration follower = started.timeouts().followerTimeout();
         Duration lease = options.lease().orElse(follower.multipliedBy(DEFAULT_LEASE_TIMEOUTS));
         if (lease.compareTo(follower.multipliedBy(2)) < 0) {
-            throw new StartException("The lease of the recipes is " + lease.toMillis()
+            throw new StartException("The recipes' lease(...) is " + lease.toMillis()
                     + " ms. It must be at least two follower timeouts, " + 2 * follower.toMillis()
                     + " ms, so that holds survive a leader change");
         }

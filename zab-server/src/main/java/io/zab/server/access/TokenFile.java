@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +30,19 @@ final class TokenFile {
         if (tokens.problem() != null) {
             throw new IOException("the token file " + path + " " + tokens.problem());
         }
+        warnAboutSemicolons();
         if (isReadableByAll(path)) {
             LOG.warn("every user of this host can read the token file {}. Use mode 0600", path);
+        }
+    }
+
+    private void warnAboutSemicolons() {
+        List<Integer> lines = TokenText.linesWithRightAfterSemicolon(applied);
+        if (!lines.isEmpty()) {
+            LOG.warn(
+                    "the token file {} also grants the rights after the semicolon on the lines {}. Start a comment with #, and separate rights with commas",
+                    path,
+                    lines);
         }
     }
 
@@ -72,6 +84,7 @@ final class TokenFile {
             }
             applied = text;
             tokens = new Tokens(text);
+            warnAboutSemicolons();
             LOG.info("reloaded the token file {}: {} tokens", path, tokens.size());
         }
         String problem = tokens.problem();

@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Reads the files that hold tokens, in the forms in which editors and shells save them. */
 public final class TokenText {
@@ -21,6 +22,8 @@ public final class TokenText {
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\x00\\x1A]");
     private static final Pattern COMMENT = Pattern.compile("^[\\p{IsWhite_Space}\"']*(;|//).*|#.*", Pattern.DOTALL);
     private static final Pattern SEPARATORS = Pattern.compile("[,;:|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
+    private static final Pattern RIGHT_AND_SEMICOLON =
+            Pattern.compile("(?i)\\b(read|write|admin|administer)[^\\w\\r\\n;]*+;");
 
     private TokenText() {}
 
@@ -62,6 +65,18 @@ public final class TokenText {
                         .splitAsStream(COMMENT.matcher(line).replaceFirst(""))
                         .filter(word -> !word.isEmpty())
                         .toList())
+                .toList();
+    }
+
+    /** Returns the numbers of the lines that have a semicolon between rights. It may be meant to start a comment. */
+    static List<Integer> linesWithRightAfterSemicolon(String text) {
+        List<List<String>> whole = lines(text);
+        // A semicolon directly after the token is a spreadsheet's separator.
+        List<List<String>> cut = lines(RIGHT_AND_SEMICOLON.matcher(text).replaceAll("$1#"));
+        return IntStream.range(0, whole.size())
+                .filter(i -> cut.get(i).size() > 1
+                        && cut.get(i).size() < whole.get(i).size())
+                .mapToObj(i -> i + 1)
                 .toList();
     }
 

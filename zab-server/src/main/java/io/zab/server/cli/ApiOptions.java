@@ -1,5 +1,7 @@
 package io.zab.server.cli;
 
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Values;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.program.Command;
 import java.io.IOException;
@@ -33,6 +35,14 @@ final class ApiOptions {
                     + " encrypts the traffic.")
     private boolean allowPlaintextTokens;
 
+    /** Replaces the options with the merged settings, which include them. */
+    void read(Values values) {
+        certificate = values.path(Key.HTTP_CERT).orElse(null);
+        key = values.path(Key.HTTP_KEY).orElse(null);
+        tokens = values.path(Key.HTTP_TOKENS).orElse(null);
+        allowPlaintextTokens = values.flag(Key.HTTP_ALLOW_PLAINTEXT_TOKENS, false);
+    }
+
     boolean isHttps() {
         return certificate != null || key != null;
     }
@@ -52,10 +62,7 @@ final class ApiOptions {
                     + " proxy or a service mesh encrypts the traffic");
         }
         try {
-            return new ApiSecurity(
-                    certificate == null ? null : command.nonEmpty("--http-cert", certificate),
-                    key == null ? null : command.nonEmpty("--http-key", key),
-                    tokens == null ? null : command.nonEmpty("--http-tokens", tokens));
+            return new ApiSecurity(certificate, key, tokens);
         } catch (IOException e) {
             throw command.misused("Cannot secure the HTTP API: " + e.getMessage());
         }

@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
-import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Values;
 import io.zab.server.program.Command;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,7 @@ final class MembershipOptions {
     @CommandLine.Option(
             names = "--dynamic",
             description = "Allow observers, and voter changes with the members command. Every voter needs this option.")
-    private boolean dynamic;
+    boolean dynamic;
 
     @CommandLine.Option(
             names = "--observer",
@@ -44,11 +45,8 @@ final class MembershipOptions {
                     + " The voters must run with --dynamic.")
     private boolean observer;
 
-    @CommandLine.Mixin
-    private final JoinOptions join = new JoinOptions();
-
-    /** Reports a usage error of {@code command} if the options are incomplete. */
-    void check(Command command) {
+    /** Reports a usage error if the options of a command without other settings are incomplete. */
+    void check(Command command, Values values) {
         List<String> given = command.givenOptions();
         // A start script that has lost --cluster must fail, or each of its nodes would grant the same lock.
         standalone |= NEUTRAL.containsAll(given);
@@ -58,7 +56,7 @@ final class MembershipOptions {
                     throw command.misused("--standalone cannot be combined with " + option + "; remove one of them");
                 }
             }
-            id = 1;
+            values.set(Key.STANDALONE, "true");
         } else if (cluster == null) {
             throw command.misused("--cluster is missing; list the voters, or use --standalone for a single node");
         } else if (id == null && !observer) {
@@ -67,32 +65,8 @@ final class MembershipOptions {
         }
     }
 
-    /** Returns the id, or null if the node chooses one. */
-    @Nullable
-    Integer id() {
-        return id;
-    }
-
-    /** Returns whether the node runs without peers. Call {@link #check} first. */
-    boolean isStandalone() {
-        return standalone;
-    }
-
-    /** Returns whether the node runs at feature level 2. */
-    boolean isDynamic() {
-        return dynamic || observer;
-    }
-
-    ZabNodeBuilder applyTo(ZabNodeBuilder builder) {
-        if (id != null) {
-            builder.id(id);
-        }
-        if (dynamic) {
-            builder.dynamicMembership();
-        }
-        if (observer) {
-            builder.observer();
-        }
-        return join.applyTo(builder).peers(cluster == null ? "1=standalone:1" : cluster);
+    /** Returns whether the flags say which cluster this is. Call {@link #check} first. */
+    boolean definesCluster() {
+        return standalone || cluster != null;
     }
 }

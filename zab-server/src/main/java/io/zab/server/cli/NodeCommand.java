@@ -3,9 +3,13 @@ package io.zab.server.cli;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.TransportSettings;
+import io.zab.embedded.internal.Values;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.CoordinationOptions;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.http.Routes;
 import io.zab.server.kv.KvCommand;
@@ -24,7 +28,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +52,8 @@ import picocli.CommandLine;
             "  node --observer --data DIR --http 8091 \\",
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
-final class NodeCommand extends ServingCommand {
+class NodeCommand extends ServingCommand {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
-    private static final long LEASE_MAX_MILLIS = 86_400_000;
 
     @CommandLine.Mixin
     private final MembershipOptions membership = new MembershipOptions();
@@ -60,42 +63,36 @@ final class NodeCommand extends ServingCommand {
             paramLabel = "DIR",
             description =
                     "This node's data directory. Created if it does not exist. Required in a cluster; otherwise zab-data.")
-    private Path data = Path.of("zab-data");
+    @Nullable
+    Path data;
 
     @CommandLine.Option(
             names = "--http",
             paramLabel = "[HOST:]PORT",
             description = "HTTP listen address. The host defaults to 127.0.0.1. Required in a cluster; otherwise 8081.")
-    private String http = "8081";
+    @Nullable
+    String http;
 
     @CommandLine.Option(
             names = "--name",
             paramLabel = "NAME",
-            defaultValue = "example",
-            description = "The cluster's name. Default: ${DEFAULT-VALUE}")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private String name;
-
-    @CommandLine.Option(
-            names = "--priority",
-            paramLabel = "N",
-            defaultValue = "0",
-            description =
-                    "Election priority. Among equally up-to-date nodes, the highest wins. Default: ${DEFAULT-VALUE}")
-    private int priority;
+            description = "The cluster's name. Default: example; with zab.peers or zab.standalone: default")
+    @Nullable
+    String name;
 
     @CommandLine.Option(
             names = "--lease",
             paramLabel = "MS",
             description = "How long this node keeps its locks, deliveries and work items without contact to a quorum."
-                    + " At least 2000. Default: 3000")
-    private @Nullable Long leaseMillis;
+                    + " At least two follower timeouts. Default: three, or 3000")
+    @Nullable
+    Long leaseMillis;
 
     @CommandLine.Option(
             names = "--fast-release",
             description = "Let the leader free what this node holds as soon as the node's port refuses connections,"
                     + " instead of after the lease. Unsafe behind a firewall or proxy that resets connections.")
-    private boolean fastRelease;
+    boolean fastRelease;
 
     @CommandLine.Option(
             names = "--ownership-log",
@@ -104,10 +101,7 @@ final class NodeCommand extends ServingCommand {
     private @Nullable Path ownershipLog;
 
     @CommandLine.Mixin
-    private final BindOption bind = new BindOption();
-
-    @CommandLine.Mixin
-    private final TlsOptions tls = new TlsOptions();
+    final NodeFlags flags = new NodeFlags();
 
     @CommandLine.Mixin
     private final ApiOptions api = new ApiOptions();
@@ -117,36 +111,33 @@ final class NodeCommand extends ServingCommand {
     }
 
     @Override
-    protected int run() throws Exception {
-        membership.check(this);
-        for (String required : List.of("--data", "--http")) {
-            if (!membership.isStandalone() && !givenOptions().contains(required)) {
-                throw misused(required + " is missing; a node of a cluster needs --data and --http");
-            }
+    int serve() throws Exception {
+        Values values = readSettings(Launcher.NODE, Map.of());
+        setDefaults(values);
+        if (leaseMillis != null && !values.has(Key.FOLLOWER_TIMEOUT)) {
+            inRange(
+                    "--lease",
+                    leaseMillis,
+                    2 * Timeouts.defaults().followerTimeout().toMillis(),
+                    Duration.ofDays(1).toMillis());
         }
-        if (data.toString().isEmpty()) {
-            throw misused("--data is empty; specify a directory");
-        }
-        InetSocketAddress address = httpAddress(http, api);
-        NettyTransport transport = tls.transport(this, bind.applyTo(NettyTransport.builder(), this));
-        Coordination zab = Coordination.create(coordinationOptions());
+        api.read(values);
+        ownershipLog = values.path(Key.OWNERSHIP_LOG).orElse(null);
+        NettyTransport.Builder network = NettyTransport.builder();
+        NodeSettings settings = new NodeSettings(
+                values, ZabNode.builder().payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX), new TransportSettings(network));
+        InetSocketAddress address = httpAddress(values.text(Key.HTTP_ADDRESS).orElseThrow(), api);
+        Coordination zab = Coordination.create(settings.recipes());
         AtomicInteger id = new AtomicInteger();
         try (ApiSecurity security = api.load(this, address);
                 OwnershipLog ownership = openOwnershipLog(id::get);
-                NodeRuntime runtime = new NodeRuntime(transport)) {
+                NodeRuntime runtime = new NodeRuntime(network.build())) {
             runtime.listen(address, security);
             KvStore store = new KvStore();
-            NodeEvents events = new NodeEvents(terminal, json, membership.id(), this::end);
-            ZabNodeBuilder builder = membership
-                    .applyTo(ZabNode.builder())
-                    .cluster(name)
-                    .dataDir(data)
-                    .stateMachine(store)
-                    .mount(zab.mount())
-                    .priority(priority)
-                    .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
-                    .listener(events);
-            ZabNode node = runtime.start(builder, membership.isStandalone());
+            NodeEvents events = events(values.integer(Key.ID).orElse(null));
+            ZabNodeBuilder builder =
+                    settings.builder().stateMachine(store).mount(zab.mount()).listener(events);
+            ZabNode node = runtime.start(builder, settings.isStandalone());
             id.set(node.status().id().value());
             events.started(id.get());
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
@@ -154,31 +145,39 @@ final class NodeCommand extends ServingCommand {
             Routes routes = new KvRoutes(node, store).or(recipes).or(new UnknownPathRoute());
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
-                    membership.isDynamic(),
+                    values.flag(Key.DYNAMIC_MEMBERSHIP, false) || values.flag(Key.OBSERVER, false),
                     registry -> new RecipeMetrics(node, zab).bindTo(registry),
                     routes);
             String warning = api.warning(address, "read and change all data");
             if (warning != null) {
                 LOG.warn("{}", warning);
             }
-            if (membership.isStandalone()) {
+            if (settings.isStandalone()) {
                 terminal.err()
                         .println("This node runs standalone: it has no peers, and only "
-                                + Terminal.escape(data.toAbsolutePath())
+                                + Terminal.escape(settings.dataDir().toAbsolutePath())
                                 + " holds its data. For a cluster, see: help node");
             }
-            events.listening(name, bound, api.isHttps());
+            events.listening(node.status().cluster(), bound, api.isHttps());
             return awaitEnd(runtime);
         }
     }
 
-    private CoordinationOptions coordinationOptions() {
-        CoordinationOptions options = CoordinationOptions.defaults().releaseOnDisconnect(fastRelease);
-        if (leaseMillis == null) {
-            return options;
+    /** A cluster that properties define has the defaults of {@code Zab}, so that they mean the same in both. */
+    private void setDefaults(Values values) {
+        if (sources.isFlagsOnly()) {
+            membership.check(this, values);
         }
-        long min = 2 * Timeouts.defaults().followerTimeout().toMillis();
-        return options.lease(Duration.ofMillis(inRange("--lease", leaseMillis, min, LEASE_MAX_MILLIS)));
+        if (membership.definesCluster()) {
+            values.setDefault(Key.CLUSTER, "example");
+            SettingSources.defaultToPlaintext(values);
+        }
+        if (values.flag(Key.STANDALONE, false)) {
+            values.setDefault(Key.DATA_DIR, "zab-data");
+            values.setDefault(Key.HTTP_ADDRESS, "8081");
+        } else if (!values.has(Key.HTTP_ADDRESS)) {
+            values.report(Key.HTTP_ADDRESS + " is missing. Give the HTTP API a port, or host:port");
+        }
     }
 
     private OwnershipLog openOwnershipLog(IntSupplier id) {

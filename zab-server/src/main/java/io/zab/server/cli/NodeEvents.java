@@ -6,7 +6,6 @@ import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.server.json.Json;
 import io.zab.server.program.ExitStatus;
-import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
 import io.zab.zookeeper.ZkServer;
 import java.net.InetSocketAddress;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the events of a command's node. Thread-safe. */
@@ -27,6 +27,7 @@ final class NodeEvents implements NodeListener {
     private final Terminal terminal;
     private final boolean json;
     private final IntConsumer exit;
+    private final UnaryOperator<String> advice;
 
     /** The lines that wait for the id. An observer that chooses its id has it only when {@code start()} returns. */
     private final List<IntFunction<String>> waiting = new ArrayList<>();
@@ -39,8 +40,10 @@ final class NodeEvents implements NodeListener {
      *
      * @param id the node's id, or null until {@link #started}
      * @param exit receives the exit status if the node fails
+     * @param advice renames the settings in a message
      */
-    NodeEvents(Terminal terminal, boolean json, @Nullable Integer id, IntConsumer exit) {
+    NodeEvents(Terminal terminal, boolean json, @Nullable Integer id, IntConsumer exit, UnaryOperator<String> advice) {
+        this.advice = advice;
         this.terminal = terminal;
         this.json = json;
         this.id = id;
@@ -98,11 +101,11 @@ final class NodeEvents implements NodeListener {
                 "lastZxid", change.last()));
     }
 
-    private static String toText(int node, RoleChange change) {
+    private String toText(int node, RoleChange change) {
         String leader = change.to() == Role.FOLLOWING ? " node " + change.leader() : "";
         return CLOCK.format(change.at()) + " node " + node + ": " + change.from() + " -> " + change.to() + leader
                 + ", epoch " + change.epoch() + ", last " + change.last() + ", " + change.reason()
-                + (change.detail().isEmpty() ? "" : ": " + OptionNames.translate(change.detail()));
+                + (change.detail().isEmpty() ? "" : ": " + advice.apply(change.detail()));
     }
 
     @Override
@@ -118,7 +121,7 @@ final class NodeEvents implements NodeListener {
                 .println(
                         cause == null
                                 ? "The node stopped for an unknown reason"
-                                : OptionNames.translate(String.valueOf(cause.getMessage())));
+                                : advice.apply(String.valueOf(cause.getMessage())));
         exit.accept(dataUnusable ? ExitStatus.DATA_UNUSABLE : ExitStatus.FAILED);
     }
 

@@ -9,7 +9,7 @@ public final class ServerCommands implements CommandSet {
     @Override
     public List<Section> sections() {
         return List.of(
-                new Section("Run a cluster", List.of("node", "keygen", "status", "members", "transfer")),
+                new Section("Run a cluster", List.of("node", "start", "keygen", "status", "members", "transfer")),
                 new Section("Back up and recover", List.of("backup", "check-backup", "verify", "salvage", "restore")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")),
@@ -20,6 +20,7 @@ public final class ServerCommands implements CommandSet {
     public Object create(String name, Terminal terminal) {
         return switch (name) {
             case "node" -> new NodeCommand(terminal);
+            case "start" -> new StartCommand(terminal);
             case "keygen" -> new KeygenCommand(terminal);
             case "put" -> new PutCommand(terminal);
             case "get" -> new GetCommand(terminal);

@@ -1,13 +1,25 @@
 package io.zab.server.cli;
 
+import io.zab.StartException;
+import io.zab.embedded.internal.Advice;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.PropertyException;
+import io.zab.embedded.internal.Values;
 import io.zab.server.node.NodeRuntime;
 import io.zab.server.program.Command;
+import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Failures;
+import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Base class of the commands that run a node until the process is stopped. */
@@ -16,10 +28,47 @@ abstract class ServingCommand extends Command {
     @CommandLine.Option(names = "--until-stdin-closes", hidden = true)
     private boolean untilStdinCloses;
 
+    @CommandLine.Mixin
+    final SettingSources sources = new SettingSources();
+
+    /** Renames the settings in a message. */
+    UnaryOperator<String> advice = UnaryOperator.identity();
+
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
 
     ServingCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    /** Runs the node and returns the exit status. */
+    abstract int serve() throws Exception;
+
+    @Override
+    protected final int run() throws Exception {
+        try {
+            return serve();
+        } catch (CommandLine.ParameterException | PropertyException e) {
+            throw misused(advice.apply(String.valueOf(e.getMessage())));
+        } catch (StartException | CommandFailed e) {
+            CommandFailed failure = new CommandFailed(Failures.status(e), advice.apply(String.valueOf(e.getMessage())));
+            failure.addSuppressed(e);
+            throw failure;
+        } finally {
+            OptionNames.useInLog(UnaryOperator.identity());
+        }
+    }
+
+    /** Reads the settings. From then on, errors and warnings name each one as this user would set it. */
+    final Values readSettings(Launcher launcher, Map<Key, String> foreignNames) {
+        Values values = sources.read(this, launcher, System.getenv(), foreignNames);
+        advice = message -> values.replaceOptions(Advice.replacePropertiesAndFlags(message, values::name));
+        OptionNames.useInLog(advice);
+        return values;
+    }
+
+    /** Returns the listener of a node, whose id is null until it has started if the node finds or chooses it. */
+    final NodeEvents events(@Nullable Integer id) {
+        return new NodeEvents(terminal, json, id, this::end, advice);
     }
 
     /** Makes {@link #awaitEnd} return this exit status. */

@@ -1,9 +1,10 @@
 package io.zab.server.cli;
 
-import io.zab.DataDirectoryException;
-import io.zab.StartException;
-import io.zab.ZabNode;
-import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.TransportSettings;
+import io.zab.embedded.internal.Values;
 import io.zab.micrometer.ZkMetrics;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.node.NodeRuntime;
@@ -13,11 +14,12 @@ import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.ZooConfig;
 import io.zab.server.zookeeper.ZookeeperNode;
-import java.io.IOException;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.zookeeper.ZkServerBuilder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +38,23 @@ import picocli.CommandLine;
         })
 final class ZookeeperServeCommand extends ServingCommand {
     private static final Logger LOG = LoggerFactory.getLogger(ZookeeperServeCommand.class);
-    private static final List<String> NEED_HTTP =
-            List.of("--http-cert", "--http-key", "--http-tokens", "--allow-plaintext-tokens");
+    private static final Map<Key, String> ZOO_CFG_NAMES = Map.of(
+            Key.ID,
+            "myid",
+            Key.PEERS,
+            "server.N",
+            Key.DATA_DIR,
+            "dataDir",
+            Key.OBSERVER,
+            "peerType=observer",
+            Key.ZK_BIND_HOST,
+            "clientPortAddress",
+            Key.ZK_BIND_PORT,
+            "clientPort",
+            Key.ZK_TLS_BIND_PORT,
+            "secureClientPort",
+            Key.ZK_CONNECTIONS_MAX,
+            "maxClientCnxns");
 
     @CommandLine.Parameters(paramLabel = "ZOO_CFG", description = "ZooKeeper's configuration file.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -55,22 +72,33 @@ final class ZookeeperServeCommand extends ServingCommand {
             description =
                     "Serve the live page, metrics, backups and voter changes here. The host defaults to 127.0.0.1."
                             + " A backup holds the whole tree, whatever its ACLs. Default: no HTTP")
-    private @Nullable String http;
+    @Nullable
+    String http;
 
     @CommandLine.Option(
             names = "--name",
             paramLabel = "NAME",
             description = "The cluster's name. Default: " + ZookeeperNode.DEFAULT_CLUSTER)
-    private String name = ZookeeperNode.DEFAULT_CLUSTER;
+    @Nullable
+    String name;
+
+    @CommandLine.Option(
+            names = "--tree-max",
+            paramLabel = "SIZE",
+            description = "The most heap for the tree, such as 2GB. Default: a third of the heap")
+    @Nullable
+    String treeMax;
+
+    @CommandLine.Option(
+            names = "--client-memory-max",
+            paramLabel = "SIZE",
+            description =
+                    "The most heap for the clients' requests, replies and watches. Default: an eighth of the heap")
+    @Nullable
+    String clientMemoryMax;
 
     @CommandLine.Mixin
-    private final JoinOptions join = new JoinOptions();
-
-    @CommandLine.Mixin
-    private final BindOption bind = new BindOption();
-
-    @CommandLine.Mixin
-    private final TlsOptions tls = new TlsOptions();
+    final NodeFlags flags = new NodeFlags();
 
     @CommandLine.Mixin
     private final ApiOptions api = new ApiOptions();
@@ -80,53 +108,43 @@ final class ZookeeperServeCommand extends ServingCommand {
     }
 
     @Override
-    protected int run() throws Exception {
-        for (String option : NEED_HTTP) {
-            if (http == null && givenOptions().contains(option)) {
-                throw misused(option + " needs --http. Without it, the node serves no HTTP");
+    int serve() throws Exception {
+        Values values = readSettings(Launcher.ZOOKEEPER, ZOO_CFG_NAMES);
+        SettingSources.defaultToPlaintext(values);
+        api.read(values);
+        for (Key key : List.of(Key.HTTP_CERT, Key.HTTP_KEY, Key.HTTP_TOKENS, Key.HTTP_ALLOW_PLAINTEXT_TOKENS)) {
+            if (values.has(key) && !values.has(Key.HTTP_ADDRESS)) {
+                throw misused(key + " needs " + Key.HTTP_ADDRESS + ". Without it, the node serves no HTTP");
             }
         }
-        if (tree != null) {
-            nonEmpty("--import", tree);
-        }
-        InetSocketAddress address = http == null ? null : httpAddress(http, api);
+        tree = values.path(Key.ZK_IMPORT_FILE).orElse(null);
         ZooConfig config = ZooConfig.read(nonEmpty("ZOO_CFG", file), System.getProperties());
+        ZkServerBuilder server = config.server();
+        values.apply(Key.ZK_TREE_MAX, values::bytes, server::treeBytesMax);
+        values.apply(Key.ZK_CLIENT_MEMORY_MAX, values::bytes, server::clientBytesMax);
+        NettyTransport.Builder network = config.transport();
+        NodeSettings settings = new NodeSettings(values, ZookeeperNode.builder(), new TransportSettings(network));
+        InetSocketAddress address = values.text(Key.HTTP_ADDRESS)
+                .map(text -> httpAddress(text, api))
+                .orElse(null);
         try (ApiSecurity security = address == null ? null : api.load(this, address);
-                NodeRuntime runtime = new NodeRuntime(tls.transport(this, bind.applyTo(config.transport(), this)))) {
+                NodeRuntime runtime = new NodeRuntime(network.build())) {
             if (address != null && security != null) {
                 runtime.listen(address, security);
             }
-            NodeEvents events = new NodeEvents(terminal, json, config.nodeId(), this::end);
-            ZabNodeBuilder builder =
-                    join.applyTo(ZabNode.builder()).cluster(name).listener(events);
-            ZookeeperNode started = start(config, builder, runtime);
-            events.servingClients(name, started.server());
+            NodeEvents events = events(config.nodeId());
+            ZookeeperNode started =
+                    ZookeeperNode.start(config, tree, settings.builder().listener(events), server, runtime);
+            String cluster = started.node().status().cluster();
+            events.servingClients(cluster, started.server());
             if (address != null) {
-                events.listening(name, serveHttp(runtime, started, address), api.isHttps());
+                events.listening(cluster, serveHttp(runtime, started, address), api.isHttps());
             }
             if (tree != null) {
                 reportImport(started, events, tree);
             }
             return awaitEnd(runtime);
         }
-    }
-
-    /** Starts the node. An error names the keys of zoo.cfg instead of the options of {@code node}. */
-    private ZookeeperNode start(ZooConfig config, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
-        try {
-            return ZookeeperNode.start(config, tree, builder, runtime);
-        } catch (DataDirectoryException e) {
-            throw new DataDirectoryException(inZooCfgTerms(e), e);
-        } catch (StartException e) {
-            // The cause decides the exit status.
-            throw new StartException(inZooCfgTerms(e), Objects.requireNonNullElse(e.getCause(), e));
-        }
-    }
-
-    private static String inZooCfgTerms(StartException e) {
-        return String.valueOf(e.getMessage())
-                .replace("peers(...)", "server.N")
-                .replaceAll("\\bid\\(\\.\\.\\.\\)", "myid");
     }
 
     private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started, InetSocketAddress address) {
@@ -146,7 +164,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             if (failure == null) {
                 events.imported(source);
             } else {
-                terminal.err().println(failure.getMessage());
+                terminal.err().println(advice.apply(String.valueOf(failure.getMessage())));
                 end(ExitStatus.FAILED);
             }
         });

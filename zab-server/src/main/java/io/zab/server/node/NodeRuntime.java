@@ -3,6 +3,7 @@ package io.zab.server.node;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.Standalone;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.admin.BackupRoute;
@@ -16,7 +17,6 @@ import io.zab.server.http.Routes;
 import io.zab.server.page.NodePage;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
-import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.SecurityStatus;
 import java.io.IOException;
@@ -62,8 +62,9 @@ public final class NodeRuntime implements AutoCloseable {
     /** Starts the node. A standalone one opens no port for peers. */
     public ZabNode start(ZabNodeBuilder builder, boolean standalone) {
         addNetwork(closing, transport::close);
-        ZabNode started = builder.transport(standalone ? new InMemoryNetwork().transport() : transport)
-                .start();
+        ZabNode started = standalone
+                ? Standalone.open(builder)
+                : builder.transport(transport).start();
         addNode(closing, started::close);
         node = started;
         return started;

@@ -90,6 +90,11 @@ public abstract class Command implements Callable<Integer> {
                 .toList();
     }
 
+    /** Returns the value of an option that was given. */
+    public final Object optionValue(String name) {
+        return spec.findOption(name).getValue();
+    }
+
     protected static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);

@@ -15,7 +15,7 @@ import picocli.CommandLine;
  * Turns an exception into a message on stderr and an exit status. A stack trace is printed only for an unexpected
  * exception, or with {@code --log debug}.
  */
-final class Failures {
+public final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.Failures");
 
     private Failures() {}
@@ -72,7 +72,8 @@ final class Failures {
         return thrown instanceof CommandFailed || thrown instanceof ZabException || thrown instanceof IOException;
     }
 
-    private static int status(Exception thrown) {
+    /** Returns the exit status for an expected failure. */
+    public static int status(Exception thrown) {
         if (thrown instanceof CommandFailed failed) {
             return failed.status();
         }

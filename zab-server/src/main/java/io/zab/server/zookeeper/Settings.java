@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The keys of a zoo.cfg and the {@code zookeeper.*} system properties. As in ZooKeeper, the file wins. It remembers which
  * keys were read, so that every other one is refused or reported.
  */
-final class Settings {
+public final class Settings {
     private static final String PREFIX = "zookeeper.";
 
     /** The system properties that lack the prefix. */
@@ -117,7 +117,7 @@ final class Settings {
     }
 
     /** Parses a file in the format of {@link Properties}, and adds a warning for each key with two values. */
-    static Properties load(String what, Path file, List<String> warnings) {
+    public static Properties load(String what, Path file, List<String> warnings) {
         // Properties would take a pasted space for a part of the key, and then miss a comment or the separator.
         String text = TextFiles.read(what, file)
                 .replaceAll("(?m)^[\\h\\p{Cf}]++", "")

@@ -184,7 +184,8 @@ public final class ZooConfig {
         return dataDir.resolve("zab");
     }
 
-    ZkServerBuilder server() {
+    /** Returns a builder with the ports, limits and users of the configuration. */
+    public ZkServerBuilder server() {
         ZkServerBuilder server = ZkServer.builder()
                 .sessionTimeouts(sessionMin, sessionMax)
                 .reapInterval(reapInterval)

@@ -56,21 +56,35 @@ public final class ZookeeperNode implements AutoCloseable {
     public static ZookeeperNode start(ZooConfig config) throws IOException {
         NodeRuntime runtime = new NodeRuntime(config.transport().build());
         try {
-            return start(config, null, ZabNode.builder().cluster(DEFAULT_CLUSTER), runtime);
+            return start(config, null, builder(), config.server(), runtime);
         } catch (IOException | RuntimeException e) {
             runtime.close();
             throw e;
         }
     }
 
+    /** Returns a builder with the defaults that suit a ZooKeeper server. */
+    public static ZabNodeBuilder builder() {
+        return ZabNode.builder()
+                .cluster(DEFAULT_CLUSTER)
+                .payloadBytesMax(ZkServer.PAYLOAD_BYTES)
+                // The tree and the connections may take almost half of the heap, and a snapshot keeps old nodes alive.
+                .memoryBudget(Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
+    }
+
     /**
      * Starts a node in {@code runtime}, which the caller closes if this method throws.
      *
      * @param tree a file of {@code zookeeper export} to import, or null
-     * @param builder has the settings that zoo.cfg lacks, such as the cluster's name and a listener
+     * @param builder comes from {@link #builder()}, and has the settings that zoo.cfg lacks, such as a listener
      */
     public static ZookeeperNode start(
-            ZooConfig config, @Nullable Path tree, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
+            ZooConfig config,
+            @Nullable Path tree,
+            ZabNodeBuilder builder,
+            ZkServerBuilder settings,
+            NodeRuntime runtime)
+            throws IOException {
         checkLinks(config, runtime.linkSecurity());
         OldData oldData = new OldData(config);
         if (oldData.check(tree != null)) {
@@ -78,7 +92,6 @@ public final class ZookeeperNode implements AutoCloseable {
                     "ZooKeeper's data was imported, so this node creates no new cluster. If no node has data, start all with --import");
             builder.joinOnly();
         }
-        ZkServerBuilder settings = config.server();
         ZkServer server = (tree == null ? settings : settings.importTree(tree)).build();
         config.warnings.forEach(warning -> LOG.warn("{}", warning));
         if (tree != null) {
@@ -91,10 +104,7 @@ public final class ZookeeperNode implements AutoCloseable {
                 .dataDir(config.nodeDir())
                 // It stays empty. The salvage command writes a section for it, which a restored node must read.
                 .stateMachine(new KvStore())
-                .mount(server.mount())
-                .payloadBytesMax(ZkServer.PAYLOAD_BYTES)
-                // The tree and the connections may take almost half of the heap, and a snapshot keeps old nodes alive.
-                .memoryBudget(Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
+                .mount(server.mount());
         ZabNode node = runtime.start(
                 ensemble.observer() ? builder.observer() : builder.dynamicMembership(), ensemble.standalone());
         ZookeeperNode started = new ZookeeperNode(runtime, node, server);

@@ -66,6 +66,13 @@ class TokenFileTest {
     }
 
     @Test
+    void findsRightsThatASemicolonDoesNotCommentOut() {
+        String text = "T read ; admin\nT;read\nT read;\nT read # write; admin\n;T read;admin\r\nT;READ;write";
+
+        assertThat(TokenText.linesWithRightAfterSemicolon(text)).containsExactly(1, 6);
+    }
+
+    @Test
     void tokenGivenAsPathIsNotQuoted() {
         assertThatIOException()
                 .isThrownBy(() -> new TokenFile(directory.resolve(A)))

@@ -64,7 +64,7 @@ final class KeyReloader {
         try {
             current = load(tls.source().reader().read());
         } catch (KeyException e) {
-            throw new StartException("Peer " + self + " cannot use TLS: " + e.getMessage());
+            throw new StartException("tls(...) is invalid: Peer " + self + " cannot use TLS: " + e.getMessage());
         }
         expiryWarnings = new ExpiryWarnings(current.firstToExpire);
     }

@@ -160,7 +160,7 @@ final class PortBinder {
             if (!pause(portMillis, inUse)) {
                 throw new StartException(
                         at + inUse + ". Stop the process that uses it, or give peer " + self
-                                + " another port in peers(...)",
+                                + " another port in peers(...) or bindPort(...)",
                         cause);
             }
         } else if (AddressCodec.dependsOnDns(address) && !isLocal(bind.getAddress())) {
@@ -171,7 +171,9 @@ final class PortBinder {
             }
         } else {
             throw new StartException(
-                    at + message + ". If the other peers reach this host at an address that is not local, " + BIND_HOST,
+                    at + message
+                            + ". Check peers(...). If the other peers reach this host at an address that is not local, "
+                            + BIND_HOST,
                     cause);
         }
     }

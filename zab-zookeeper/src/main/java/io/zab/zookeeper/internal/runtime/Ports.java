@@ -47,7 +47,7 @@ final class Ports {
     InetSocketAddress bind(InetSocketAddress address, ClientPorts.@Nullable Secure secure) {
         if (address.isUnresolved()) {
             throw new StartException("Cannot listen for ZooKeeper clients: the host name " + address.getHostString()
-                    + " does not resolve. Use an address of this machine");
+                    + " does not resolve. Use an address of this machine in bind(...)");
         }
         if (secure != null) {
             try {
@@ -78,7 +78,8 @@ final class Ports {
             throw new StartException(
                     "Cannot listen for ZooKeeper clients on " + address.getHostString() + ":" + address.getPort() + ": "
                             + Objects.requireNonNullElse(bound.cause(), "timed out")
-                            + ". Stop the program that uses the port, or choose another address",
+                            + ". Stop the program that uses the port, or choose another address with "
+                            + (secure == null ? "bind(...)" : "bindSecure(...)"),
                     bound.cause());
         }
         InetSocketAddress local = (InetSocketAddress) bound.channel().localAddress();

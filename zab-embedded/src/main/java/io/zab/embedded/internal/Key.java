@@ -1,0 +1,135 @@
+package io.zab.embedded.internal;
+
+import static io.zab.embedded.internal.Launcher.NODE;
+import static io.zab.embedded.internal.Launcher.SPRING;
+import static io.zab.embedded.internal.Launcher.ZAB;
+import static io.zab.embedded.internal.Launcher.ZOOKEEPER;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The table of settings: the property, the builder option, the flag, and the launchers if not all accept it. */
+public enum Key {
+    ENABLED("enabled", "", ""),
+    STANDALONE("standalone", "", "--standalone", ZAB, SPRING, NODE),
+    ID("id", "id", "--id", ZAB, SPRING, NODE),
+    PEERS("peers", "peers", "--cluster", ZAB, SPRING, NODE),
+    OBSERVER("observer", "observer", "--observer", ZAB, SPRING, NODE),
+    DYNAMIC_MEMBERSHIP("dynamic-membership", "dynamicMembership", "--dynamic", ZAB, SPRING, NODE),
+    DATA_DIR("data-dir", "dataDir", "--data", ZAB, SPRING, NODE),
+    CLUSTER("cluster", "cluster", "--name"),
+    JOIN_ONLY("join-only", "joinOnly", "--join-only"),
+    CLUSTER_ID("cluster-id", "clusterId", "--cluster-id"),
+    BOOTSTRAP_WAIT("bootstrap-wait", "bootstrapWait", "--bootstrap-wait"),
+    STARTUP_TIMEOUT("startup-timeout", "", "", ZAB, SPRING),
+    PRIORITY("priority", "priority", "--priority"),
+    PROPOSE_TIMEOUT("propose-timeout", "proposeTimeout", "--propose-timeout"),
+    PAYLOAD_MAX("payload-max", "payloadBytesMax", ""),
+    MEMORY_BUDGET("memory-budget", "memoryBudget", "--memory-budget"),
+    WAIT_FOR_ROOM("wait-for-room", "waitForRoom", "", ZAB, SPRING),
+    SEGMENT_SIZE("segment-size", "segmentBytes", ""),
+    DISK_RESERVE("disk-reserve", "diskReserve", ""),
+    HEARTBEAT("timeouts.heartbeat", "heartbeat", "--heartbeat"),
+    FOLLOWER_TIMEOUT("timeouts.follower", "followerTimeout", "--follower-timeout"),
+    LEADER_TIMEOUT("timeouts.leader", "leaderTimeout", "--leader-timeout"),
+    OUTSTANDING_REQUESTS("outstanding-max.requests", "outstandingMax: requests", ""),
+    OUTSTANDING_SIZE("outstanding-max.size", "outstandingMax: bytes", ""),
+    SNAPSHOT_TRANSACTIONS("snapshot-every.transactions", "snapshotEvery: transactions", ""),
+    SNAPSHOT_LOG_SIZE("snapshot-every.log-size", "snapshotEvery: logBytes", ""),
+
+    TLS_ENABLED("tls.enabled", "", ""),
+    TLS_SHARED_KEY("tls.shared-key", "tls", "--shared-key"),
+    TLS_BUNDLE("tls.bundle", "", "", SPRING),
+    TLS_CERT("tls.cert", "", "--tls-cert", NODE, ZOOKEEPER),
+    TLS_KEY("tls.key", "", "--tls-key", NODE, ZOOKEEPER),
+    TLS_CA("tls.ca", "", "--tls-ca", NODE, ZOOKEEPER),
+    TLS_ALLOW_PLAINTEXT("tls.allow-plaintext", "allowPlaintext", "--allow-plaintext"),
+    BIND_HOST("transport.bind-host", "bindHost", "--bind"),
+    BIND_PORT("transport.bind-port", "bindPort", "--bind"),
+    QUEUE_MAX("transport.queue-max", "queueBytesMax", ""),
+    THREADS("transport.threads", "threads", ""),
+
+    LEASE("recipes.lease", "lease", "--lease", ZAB, SPRING, NODE),
+    RELEASE_ON_DISCONNECT("recipes.release-on-disconnect", "releaseOnDisconnect", "--fast-release", ZAB, SPRING, NODE),
+    RECIPE_NAMES("metrics.recipe-names", "", "", SPRING),
+    OWNERSHIP_LOG("ownership-log", "", "--ownership-log", NODE),
+
+    HTTP_ADDRESS("http.address", "", "--http", NODE, ZOOKEEPER),
+    HTTP_CERT("http.cert", "", "--http-cert", NODE, ZOOKEEPER),
+    HTTP_KEY("http.key", "", "--http-key", NODE, ZOOKEEPER),
+    HTTP_TOKENS("http.tokens", "", "--http-tokens", NODE, ZOOKEEPER),
+    HTTP_ALLOW_PLAINTEXT_TOKENS("http.allow-plaintext-tokens", "", "--allow-plaintext-tokens", NODE, ZOOKEEPER),
+
+    ZK_ENABLED("zookeeper.enabled", "", "", SPRING),
+    ZK_BIND_HOST("zookeeper.bind-host", "bind", "", SPRING),
+    ZK_BIND_PORT("zookeeper.bind-port", "bind", "", SPRING),
+    ZK_TLS_BIND_PORT("zookeeper.tls.bind-port", "bindSecure", "", SPRING),
+    ZK_TLS_BUNDLE("zookeeper.tls.bundle", "", "", SPRING),
+    ZK_TLS_CLIENT_AUTH("zookeeper.tls.client-auth", "", "", SPRING),
+    ZK_SESSION_TIMEOUT_MIN("zookeeper.session-timeout-min", "sessionTimeouts", "", SPRING),
+    ZK_SESSION_TIMEOUT_MAX("zookeeper.session-timeout-max", "sessionTimeouts", "", SPRING),
+    ZK_REAP_INTERVAL("zookeeper.reap-interval", "reapInterval", "", SPRING),
+    ZK_CONNECTIONS_MAX("zookeeper.connections-per-address-max", "connectionsPerAddressMax", "", SPRING),
+    ZK_TREE_MAX("zookeeper.tree-max", "treeBytesMax", "--tree-max", SPRING, ZOOKEEPER),
+    ZK_CLIENT_MEMORY_MAX("zookeeper.client-memory-max", "clientBytesMax", "--client-memory-max", SPRING, ZOOKEEPER),
+    ZK_WORDS("zookeeper.four-letter-words", "fourLetterWords", "", SPRING),
+    ZK_SUPER_DIGEST("zookeeper.super-digest", "superDigest", "", SPRING),
+    ZK_SASL_USERS("zookeeper.sasl-users", "saslUsers", "", SPRING),
+    ZK_IMPORT_FILE("zookeeper.import-file", "importTree", "--import", SPRING, ZOOKEEPER);
+
+    private final String property;
+    private final String letters;
+    private final String option;
+    private final String flag;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<Launcher> launchers;
+
+    Key(String suffix, String option, String flag, Launcher... only) {
+        this.property = "zab." + suffix;
+        this.letters = withoutSeparators(property);
+        this.option = option;
+        this.flag = flag;
+        this.launchers = List.of(only.length == 0 ? Launcher.values() : only);
+    }
+
+    /** Finds a key in any spelling, such as {@code zab.dataDir}, {@code ZAB_DATA_DIR} or {@code ZAB_DATADIR}. */
+    public static @Nullable Key named(String name) {
+        String wanted = withoutSeparators(name);
+        for (Key key : values()) {
+            if (key.letters.equals(wanted)) {
+                return key;
+            }
+        }
+        return null;
+    }
+
+    private static String withoutSeparators(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
+    }
+
+    /** Returns the builder option as the library's messages name it, or an empty string. */
+    public String option() {
+        return option;
+    }
+
+    /** Returns the server's flag, or an empty string. */
+    public String flag() {
+        return flag;
+    }
+
+    public String flagOrProperty() {
+        return flag.isEmpty() ? property : flag;
+    }
+
+    public List<Launcher> launchers() {
+        return launchers;
+    }
+
+    /** Returns the property. */
+    @Override
+    public String toString() {
+        return property;
+    }
+}

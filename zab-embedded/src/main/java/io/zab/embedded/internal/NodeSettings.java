@@ -1,0 +1,250 @@
+package io.zab.embedded.internal;
+
+import io.zab.DataDirectoryException;
+import io.zab.StartException;
+import io.zab.Timeouts;
+import io.zab.ZabNodeBuilder;
+import io.zab.embedded.OwnId;
+import io.zab.embedded.Standalone;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.transport.Transport;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The checked settings of one node, from which it starts once. The library checks the ranges of their values. */
+public final class NodeSettings {
+    private final Values values;
+    private final ZabNodeBuilder builder;
+    private final TransportSettings network;
+    private final CoordinationOptions recipes;
+    private final Duration startupTimeout;
+    private final boolean standalone;
+    private @Nullable Path dataDir;
+
+    /**
+     * Applies the values on top of the defaults in {@code builder}.
+     *
+     * @throws PropertyException with every key that is missing or invalid
+     */
+    public NodeSettings(Values values, ZabNodeBuilder builder, TransportSettings network) {
+        this.values = values;
+        this.builder = builder;
+        this.network = network;
+        this.recipes = recipeOptions(values);
+        this.standalone = values.flag(Key.STANDALONE, false);
+        this.startupTimeout = values.duration(Key.STARTUP_TIMEOUT).orElse(Duration.ZERO);
+        if (startupTimeout.isNegative()) {
+            values.report(Key.STARTUP_TIMEOUT + " is " + startupTimeout + ". Use 0s or more");
+        }
+        if (!values.flag(Key.ENABLED, true)) {
+            // Spring's binder accepts "off", "no" and "0" as false, but the auto-configuration's condition does not.
+            values.report(Key.ENABLED
+                    + (values.launcher() == Launcher.SPRING
+                            ? " must be true or false"
+                            : "=false works only in Spring Boot. Remove it, or do not start zab"));
+        }
+        if (standalone) {
+            refuseClusterKeys();
+        } else {
+            setMembership();
+        }
+        setNodeOptions();
+        setLimits();
+        if (!standalone) {
+            network.read(values);
+        }
+        values.requireValid();
+    }
+
+    /** Returns the builder, which has everything but the transport, the state machines and the listener. */
+    public ZabNodeBuilder builder() {
+        return builder;
+    }
+
+    public CoordinationOptions recipes() {
+        return recipes;
+    }
+
+    public boolean isStandalone() {
+        return standalone;
+    }
+
+    public Path dataDir() {
+        return Objects.requireNonNull(dataDir, "zoo.cfg names the directory");
+    }
+
+    /** Starts the node with the recipes and with what {@code setup} adds. If that fails, nothing is left running. */
+    public ManagedNode start(Consumer<ZabNodeBuilder> setup) {
+        Coordination coordination = Coordination.create(recipes);
+        setup.accept(builder.mount(coordination.mount()));
+        try {
+            return standalone ? new ManagedNode(Standalone.start(builder), coordination, null) : join(coordination);
+        } catch (StartException e) {
+            throw explain(e);
+        }
+    }
+
+    private ManagedNode join(Coordination coordination) {
+        Transport transport = network.open();
+        ManagedNode started;
+        try {
+            started = new ManagedNode(builder.transport(transport).start(), coordination, transport);
+        } catch (RuntimeException | Error e) {
+            transport.close();
+            throw e;
+        }
+        try {
+            if (!startupTimeout.isZero()) {
+                started.node().awaitMountsActive(startupTimeout);
+            }
+            return started;
+        } catch (TimeoutException e) {
+            started.close();
+            throw new PropertyException(
+                    Key.STARTUP_TIMEOUT + " of " + startupTimeout.toMillis() + " ms has passed: " + e.getMessage()
+                            + "\nStart the other nodes at the same time, or remove the property to start without waiting",
+                    e);
+        } catch (InterruptedException e) {
+            started.close();
+            Thread.currentThread().interrupt();
+            throw new StartException("The thread was interrupted while it waited for the node to become ready", e);
+        } catch (RuntimeException e) {
+            started.close();
+            throw e;
+        }
+    }
+
+    /** Restates a failure in terms of properties. One that concerns no property is returned unchanged. */
+    private StartException explain(StartException failure) {
+        String original = String.valueOf(failure.getMessage());
+        String message = values.replaceOptions(original);
+        if (failure instanceof DataDirectoryException) {
+            return new DataDirectoryException(Key.DATA_DIR + " cannot be used: " + message, failure);
+        }
+        return message.equals(original) ? failure : new PropertyException(message, failure);
+    }
+
+    /** Each of these keys shows that there are other instances, each of which would grant every lock. */
+    private void refuseClusterKeys() {
+        for (Key key : List.of(Key.PEERS, Key.CLUSTER_ID)) {
+            refuseWithStandalone(key, values.has(key));
+        }
+        for (Key key : List.of(Key.OBSERVER, Key.JOIN_ONLY, Key.DYNAMIC_MEMBERSHIP)) {
+            refuseWithStandalone(key, values.flag(key, false));
+        }
+        for (Key key : TransportSettings.KEY_SOURCES) {
+            refuseWithStandalone(key, values.flag(Key.TLS_ENABLED, true) && values.has(key));
+        }
+        refuseWithStandalone(Key.ID, values.integer(Key.ID).orElse(Standalone.ID) != Standalone.ID);
+    }
+
+    private void refuseWithStandalone(Key key, boolean isSet) {
+        if (isSet) {
+            values.report(Key.STANDALONE + " is true, but " + key + " describes a cluster. Remove one of the two");
+        }
+    }
+
+    private void setMembership() {
+        boolean observer = values.flag(Key.OBSERVER, false);
+        if (observer) {
+            builder.observer();
+            if (!values.flag(Key.DYNAMIC_MEMBERSHIP, true)) {
+                values.report(Key.OBSERVER + " is true, but " + Key.DYNAMIC_MEMBERSHIP + " is false. Observers need"
+                        + " dynamic membership, so set " + Key.DYNAMIC_MEMBERSHIP + "=true on every node");
+            }
+        }
+        if (values.flag(Key.DYNAMIC_MEMBERSHIP, false)) {
+            builder.dynamicMembership();
+        }
+        if (values.flag(Key.JOIN_ONLY, false)) {
+            builder.joinOnly();
+        }
+        values.text(Key.CLUSTER_ID).ifPresent(builder::clusterId);
+        values.integer(Key.ID).ifPresent(builder::id);
+        String peers = values.text(Key.PEERS).orElse(null);
+        if (peers == null) {
+            require(
+                    Key.PEERS,
+                    "List all voters, such as 1=host1:7400,2=host2:7400,3=host3:7400," + " or set " + Key.STANDALONE
+                            + "=true if this is the only instance");
+            return;
+        }
+        builder.peers(peers);
+        if (!observer && !values.has(Key.ID)) {
+            try {
+                builder.id(OwnId.find(peers));
+            } catch (StartException e) {
+                values.report(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void require(Key key, String advice) {
+        if (!values.has(key) && key.launchers().contains(values.launcher())) {
+            values.report(key + " is missing. " + advice);
+        }
+    }
+
+    private void setNodeOptions() {
+        require(Key.DATA_DIR, "Give this node its own directory on a local disk");
+        dataDir = values.path(Key.DATA_DIR).orElse(null);
+        if (dataDir != null) {
+            builder.dataDir(dataDir);
+        }
+        values.checkHiddenNames(dataDir != null && Files.exists(dataDir.resolve("identity")));
+        values.textOrEmpty(Key.CLUSTER).ifPresent(builder::cluster);
+        values.duration(Key.BOOTSTRAP_WAIT).ifPresent(builder::bootstrapWait);
+        values.integer(Key.PRIORITY).ifPresent(builder::priority);
+        values.duration(Key.PROPOSE_TIMEOUT).ifPresent(builder::proposeTimeout);
+        Timeouts defaults = Timeouts.defaults();
+        builder.timeouts(new Timeouts(
+                values.duration(Key.HEARTBEAT).orElse(defaults.heartbeat()),
+                values.duration(Key.FOLLOWER_TIMEOUT).orElse(defaults.followerTimeout()),
+                values.duration(Key.LEADER_TIMEOUT).orElse(defaults.leaderTimeout())));
+    }
+
+    private void setLimits() {
+        values.bytes(Key.PAYLOAD_MAX).ifPresent(bytes -> {
+            if (bytes.intValue() != bytes) {
+                values.report(Key.PAYLOAD_MAX + " is " + bytes + "B, which is out of range. Use at most 16MB");
+            }
+            builder.payloadBytesMax(bytes.intValue());
+        });
+        values.bytes(Key.MEMORY_BUDGET).ifPresent(builder::memoryBudget);
+        values.bytes(Key.SEGMENT_SIZE).ifPresent(builder::segmentBytes);
+        values.bytes(Key.DISK_RESERVE).ifPresent(builder::diskReserve);
+        builder.waitForRoom(values.flag(Key.WAIT_FOR_ROOM, false));
+        requireBothOrNeither(Key.OUTSTANDING_REQUESTS, Key.OUTSTANDING_SIZE);
+        values.integer(Key.OUTSTANDING_REQUESTS)
+                .ifPresent(requests ->
+                        values.bytes(Key.OUTSTANDING_SIZE).ifPresent(bytes -> builder.outstandingMax(requests, bytes)));
+        requireBothOrNeither(Key.SNAPSHOT_TRANSACTIONS, Key.SNAPSHOT_LOG_SIZE);
+        values.count(Key.SNAPSHOT_TRANSACTIONS)
+                .ifPresent(transactions -> values.bytes(Key.SNAPSHOT_LOG_SIZE)
+                        .ifPresent(bytes -> builder.snapshotEvery(transactions, bytes)));
+    }
+
+    private void requireBothOrNeither(Key one, Key other) {
+        if (values.has(one) != values.has(other)) {
+            values.report("Only one of " + one + " and " + other + " is set. Set both");
+        }
+    }
+
+    private static CoordinationOptions recipeOptions(Values values) {
+        CoordinationOptions options =
+                CoordinationOptions.defaults().releaseOnDisconnect(values.flag(Key.RELEASE_ON_DISCONNECT, false));
+        try {
+            return values.duration(Key.LEASE).map(options::lease).orElse(options);
+        } catch (IllegalArgumentException e) {
+            values.report(Key.LEASE + " is invalid: " + e.getMessage());
+            return options;
+        }
+    }
+}

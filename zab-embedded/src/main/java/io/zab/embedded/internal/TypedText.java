@@ -1,0 +1,104 @@
+package io.zab.embedded.internal;
+
+import io.zab.embedded.Zab;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads values as people type them. Properties files and env files keep the quotes and comments that a shell drops. */
+public final class TypedText {
+    private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
+    private static final String QUOTE = "[\"'`\u2018\u2019\u201C\u201D]";
+    private static final String BLANK = "[\\p{IsWhite_Space}\\p{Cf}]";
+    private static final String COMMENT = BLANK + "(#|;|!|//)";
+
+    private record Mistake(Pattern pattern, String advice) {
+        Mistake(String pattern, String advice) {
+            this(Pattern.compile(pattern), advice);
+        }
+    }
+
+    private static final List<Mistake> PATH_MISTAKES = List.of(
+            new Mistake(
+                    "\\$[{(A-Za-z_]|%[A-Za-z_]\\w*%|\\{\\{|<.*>",
+                    "Define the value of its placeholder, or write the full path"),
+            new Mistake("^~", "Write the home directory in full"),
+            new Mistake("^(classpath|file):", "Use a file system path without a prefix"),
+            new Mistake("^#|" + COMMENT, "Move the comment to a line of its own"),
+            new Mistake("^" + QUOTE + "|" + QUOTE + "$|^=|[,;]$", "Remove the punctuation around the path"),
+            new Mistake("\\p{Cntrl}|^[A-Za-z]:[^/\\\\]", "A backslash begins an escape, so use forward slashes"));
+
+    private TypedText() {}
+
+    /** Returns a value without a trailing comment, quotes and invisible characters around it. */
+    public static String value(String typed) {
+        return unquote(trim(typed).replaceFirst(COMMENT + ".*", ""));
+    }
+
+    /** Also drops a byte order mark that was read as ISO 8859-1, as {@code Properties.load} reads a stream. */
+    private static String trim(String text) {
+        return text.replaceAll("^(\u00EF\u00BB\u00BF)?" + BLANK + "*|" + BLANK + "+$", "");
+    }
+
+    static String unquote(String text) {
+        return trim(trim(text).replaceFirst("^" + QUOTE + "(.*)" + QUOTE + "$", "$1"));
+    }
+
+    /**
+     * Returns the path that was meant. Taken literally, a mistyped one would start the node on a new, empty directory.
+     * So would a corrected one if the node already runs on the literal path, which therefore wins once it holds data.
+     *
+     * @throws PropertyException if the meaning is unclear
+     */
+    public static Path path(String name, String typed) {
+        String meant = unquote(typed);
+        String advice = meant.isEmpty() ? "Specify a path" : advice(meant);
+        String setting = name + " is \"" + printable(typed) + "\"";
+        File literal = new File(typed);
+        if ((advice != null || !meant.equals(typed)) && holdsData(literal)) {
+            LOG.warn(
+                    "{}, which looks mistyped, but {} holds data and stays in use. To correct it, stop the node and move the data first",
+                    setting,
+                    printable(literal.getAbsolutePath()));
+            return literal.toPath();
+        }
+        if (advice != null && !isDeliberate(new File(meant))) {
+            throw new PropertyException(
+                    setting + ". " + advice + ". If the name is intended, create it first and give its absolute path");
+        }
+        return PropertyException.naming(name, () -> Path.of(meant));
+    }
+
+    private static boolean holdsData(File path) {
+        String[] entries = path.list();
+        return !path.getPath().isEmpty() && (entries == null ? path.isFile() : entries.length > 0);
+    }
+
+    /** Returns whether the unusual part of an absolute path exists, as a volume named {@code disk #2} would. */
+    private static boolean isDeliberate(File path) {
+        File existing = path;
+        while (existing != null && !existing.exists()) {
+            existing = existing.getParentFile();
+        }
+        return path.isAbsolute()
+                && existing != null
+                && advice(existing.getPath()) != null
+                && advice(path.getPath().substring(existing.getPath().length())) == null;
+    }
+
+    private static @Nullable String advice(String path) {
+        return PATH_MISTAKES.stream()
+                .filter(mistake -> mistake.pattern.matcher(path).find())
+                .map(Mistake::advice)
+                .findFirst()
+                .orElse(null);
+    }
+
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+    }
+}

@@ -1,0 +1,267 @@
+package io.zab.embedded.internal;
+
+import io.zab.StartException;
+import io.zab.embedded.Zab;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the {@code zab.*} keys in the forms that Spring Boot accepts. It collects all errors for one report. */
+public final class Values {
+    private static final Logger LOG = LoggerFactory.getLogger(Zab.class);
+    private static final Pattern OURS = Pattern.compile("(?i)zab[._].*");
+    private static final Pattern INDEXED = Pattern.compile("(.+?)(?:\\[(\\d{1,5})]|[._](\\d{1,5})_?)");
+    private static final Pattern AMOUNT = Pattern.compile("([+-]?\\d+)\\s*([a-zA-Z]*)");
+
+    /** The variables of zab's commands, and those that Kubernetes sets for a service whose name starts with "zab". */
+    private static final Pattern FOREIGN_NAME = Pattern.compile("ZAB_(API_TOKEN|LOCK_TOKEN|KEYTOOL_PASSWORD)"
+            + "|ZAB\\w*_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)");
+
+    private static final Pattern SERVICE_LINK = Pattern.compile("ZAB\\w*_PORT=(tcp|udp|sctp)://.*");
+
+    private static final List<String> SIZE_UNITS = List.of("B", "KB", "MB", "GB", "TB");
+    private static final Map<String, ChronoUnit> TIME_UNITS = Map.of(
+            "ns", ChronoUnit.NANOS,
+            "us", ChronoUnit.MICROS,
+            "ms", ChronoUnit.MILLIS,
+            "", ChronoUnit.MILLIS,
+            "s", ChronoUnit.SECONDS,
+            "m", ChronoUnit.MINUTES,
+            "h", ChronoUnit.HOURS,
+            "d", ChronoUnit.DAYS);
+
+    private final Map<Key, String> texts = new EnumMap<>(Key.class);
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> hiddenNames = new ArrayList<>();
+    private final Launcher launcher;
+    private Function<Key, String> names = Key::toString;
+
+    public Values(Launcher launcher) {
+        this.launcher = launcher;
+    }
+
+    Launcher launcher() {
+        return launcher;
+    }
+
+    /** Returns whether a property or variable is meant as a setting of zab, even if it is misspelt. */
+    public static boolean isSetting(String name, String value) {
+        return OURS.matcher(name).matches()
+                && !FOREIGN_NAME.matcher(name).matches()
+                && !SERVICE_LINK.matcher(name + "=" + value).matches();
+    }
+
+    /** Adds the settings among properties or environment variables. They replace those of earlier sources. */
+    public Values read(Map<String, String> source) {
+        Map<Key, String> found = new EnumMap<>(Key.class);
+        SortedMap<Integer, String> peers = new TreeMap<>();
+        new TreeMap<>(source).forEach((name, value) -> {
+            if (isSetting(name, value)) {
+                add(name, value.strip(), found, peers);
+            } else if (isSetting(TypedText.unquote(name), value)) {
+                hiddenNames.add(TypedText.printable(TypedText.unquote(name)));
+            }
+        });
+        if (!peers.isEmpty()) {
+            if (peers.lastKey() != peers.size() - 1) {
+                report(Key.PEERS + " has the indices " + peers.keySet() + ". Number the entries from 0, without gaps");
+            }
+            put(found, Key.PEERS, String.join(",", peers.values()));
+        }
+        found.forEach((key, value) -> {
+            if (key.launchers().contains(launcher)) {
+                set(key, value);
+            } else if (!value.isEmpty()) {
+                report(key + " works only in "
+                        + key.launchers().stream().map(Launcher::toString).collect(Collectors.joining(" and "))
+                        + (launcher == Launcher.ZOOKEEPER ? ". Remove it, and use zoo.cfg" : ". Remove it"));
+            }
+        });
+        return this;
+    }
+
+    private void add(String name, String value, Map<Key, String> found, Map<Integer, String> peers) {
+        Matcher indexed = INDEXED.matcher(name);
+        boolean isElement = indexed.matches();
+        Key key = Key.named(isElement ? indexed.group(1) : name);
+        if (isElement && key == Key.PEERS) {
+            int index = Integer.parseInt(indexed.group(2) != null ? indexed.group(2) : indexed.group(3));
+            String other = peers.put(index, value);
+            requireSame(key + "[" + index + "]", other == null ? value : other, value);
+        } else if (key != null && !key.launchers().contains(launcher)) {
+            found.put(key, value);
+        } else if (key == null || isElement) {
+            // The value is left out, because it may be a secret.
+            report(TypedText.printable(name) + " is not a setting of " + launcher
+                    + ". Correct its spelling or remove it");
+        } else {
+            put(found, key, value);
+        }
+    }
+
+    private void put(Map<Key, String> found, Key key, String value) {
+        requireSame(key.toString(), found.computeIfAbsent(key, absent -> value), value);
+    }
+
+    public void set(Key key, String text) {
+        texts.put(key, text);
+    }
+
+    public void setDefault(Key key, String text) {
+        if (!has(key)) {
+            set(key, text);
+        }
+    }
+
+    /**
+     * Refuses the keys behind a byte order mark, unless the node has data. That node has run without them, and might not
+     * open its directory with them, for example under another cluster name.
+     */
+    void checkHiddenNames(boolean hasData) {
+        for (String name : hiddenNames) {
+            String problem = name + " is ignored, because a byte order mark, a space or a quote precedes it."
+                    + " Remove that, for example by saving the file as UTF-8 without BOM";
+            if (hasData) {
+                LOG.warn("{}", problem);
+            } else {
+                report(problem);
+            }
+        }
+    }
+
+    private void requireSame(String name, String one, String other) {
+        if (!one.equals(other)) {
+            report(name + " is set twice, to \"" + one + "\" and \"" + other + "\". Remove one of the spellings");
+        }
+    }
+
+    public void report(String problem) {
+        if (!problems.contains(problem)) {
+            problems.add(problem);
+        }
+    }
+
+    /** Throws a {@link PropertyException} with all errors so far, if there are any. */
+    public void requireValid() {
+        if (!problems.isEmpty()) {
+            throw new PropertyException(String.join("\n", problems));
+        }
+    }
+
+    /** An empty value counts as unset, because manifests often pass one for a key that does not apply. */
+    public boolean has(Key key) {
+        return !texts.getOrDefault(key, "").isBlank();
+    }
+
+    public Optional<String> text(Key key) {
+        return textOrEmpty(key).filter(text -> has(key));
+    }
+
+    public Optional<String> textOrEmpty(Key key) {
+        // In a peer list, what looks like a comment may be a voter. Its own parser decides.
+        return Optional.ofNullable(texts.get(key)).map(text -> key == Key.PEERS ? text : TypedText.value(text));
+    }
+
+    public boolean flag(Key key, boolean unset) {
+        return parse(key, "true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
+                    case "true", "on", "yes", "1" -> true;
+                    case "false", "off", "no", "0" -> false;
+                    default -> throw new IllegalArgumentException();
+                })
+                .orElse(unset);
+    }
+
+    public Optional<Integer> integer(Key key) {
+        return parse(key, "a whole number of at most 32 bits", text -> Math.toIntExact(wholeNumber(text)));
+    }
+
+    public Optional<Long> count(Key key) {
+        return parse(key, "a whole number", Values::wholeNumber);
+    }
+
+    private static long wholeNumber(String text) {
+        return text.matches("-?(0[xX]|#).*") ? Long.decode(text) : Long.parseLong(text);
+    }
+
+    public Optional<Duration> duration(Key key) {
+        return parse(key, "a duration such as 500ms, 10s or PT1M", text -> {
+            Matcher amount = AMOUNT.matcher(text);
+            ChronoUnit unit = amount.matches() ? TIME_UNITS.get(amount.group(2).toLowerCase(Locale.ROOT)) : null;
+            return unit == null ? Duration.parse(text) : Duration.of(Long.parseLong(amount.group(1)), unit);
+        });
+    }
+
+    public Optional<Long> bytes(Key key) {
+        return parse(key, "a size such as 512KB or 64MB", text -> {
+            Matcher amount = AMOUNT.matcher(text);
+            int unit = !amount.matches() ? -1 : amount.group(2).isEmpty() ? 0 : SIZE_UNITS.indexOf(amount.group(2));
+            if (unit < 0) {
+                throw new IllegalArgumentException();
+            }
+            return Math.multiplyExact(Long.parseLong(amount.group(1)), 1L << (10 * unit));
+        });
+    }
+
+    /** Sets the names under which the user knows the keys. By default, these are the properties. */
+    public void useNames(Function<Key, String> names) {
+        this.names = names;
+    }
+
+    public String name(Key key) {
+        return names.apply(key);
+    }
+
+    /** Replaces the builder options in a message. Several keys can select TLS, so it names the one in use. */
+    public String replaceOptions(String message) {
+        Key tls = TransportSettings.KEY_SOURCES.stream()
+                .filter(this::has)
+                .findFirst()
+                .orElse(Key.TLS_SHARED_KEY);
+        return Advice.replaceOptions(message, key -> name(key == Key.TLS_SHARED_KEY ? tls : key));
+    }
+
+    public Optional<Path> path(Key key) {
+        try {
+            return Optional.ofNullable(texts.get(key))
+                    .filter(text -> has(key))
+                    .map(text -> TypedText.path(name(key), text));
+        } catch (PropertyException e) {
+            report(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Calls a setter that checks its argument at once. */
+    public <T> void apply(Key key, Function<Key, Optional<T>> reader, Consumer<T> setter) {
+        try {
+            reader.apply(key).ifPresent(setter);
+        } catch (IllegalArgumentException | StartException e) {
+            report(key + " is invalid: " + e.getMessage());
+        }
+    }
+
+    private <T> Optional<T> parse(Key key, String expected, Function<String, T> parser) {
+        try {
+            return text(key).map(parser);
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
+            report(key + " is \"" + TypedText.printable(texts.getOrDefault(key, "")) + "\". Use " + expected);
+            return Optional.empty();
+        }
+    }
+}

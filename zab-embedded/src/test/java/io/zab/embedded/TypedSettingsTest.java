@@ -1,0 +1,102 @@
+package io.zab.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.embedded.internal.Advice;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.TypedText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TypedSettingsTest {
+    @TempDir
+    Path directory;
+
+    private static Zab start(Object dataDir, String key, String value) {
+        return Zab.launch(
+                Map.of("zab.standalone", "true", "zab.data-dir", dataDir.toString(), key, value), builder -> {});
+    }
+
+    @Test
+    void quotesAndCommentsAreNotPartOfAValue() {
+        try (Zab zab = start("\"" + directory + "\"", "zab.cluster", "'orders' # the shop")) {
+            assertThat(zab.node().status().cluster()).isEqualTo("orders");
+            assertThat(directory.resolve("identity")).exists();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$VOLUME/a",
+                "/a/$(POD)",
+                "%DATA%/a",
+                "{{ dir }}",
+                "~",
+                "~/a",
+                "a # b",
+                "a ; b",
+                "\"a",
+                "\"\"",
+                "C:data",
+                "a\temp"
+            })
+    void unclearPathIsRefusedByName(String typed) {
+        assertThatThrownBy(() -> start(typed, "zab.priority", "0").close())
+                .hasMessageStartingWith("zab.data-dir is \"");
+    }
+
+    @Test
+    void mistypedDirectoryThatHoldsDataStaysInUse() throws Exception {
+        Path literal = Path.of("").toAbsolutePath().relativize(directory).resolve("data # the volume");
+        try (Zab zab = Zab.standalone(literal)) {
+            zab.counter("c").addAndGet(7).get();
+        }
+        try (Zab zab = start(literal, "zab.priority", "0")) {
+            assertThat(zab.counter("c").get().get()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void unusualNameOfAnExistingParentIsAccepted() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("disk #2")).resolve("zab");
+
+        assertThat(TypedText.path("zab.data-dir", data.toString())).isEqualTo(data);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
+    void keyBehindAByteOrderMarkIsRefusedUnlessTheNodeHasRunWithoutIt(String mark) {
+        assertThatThrownBy(
+                        () -> start(directory, mark + "zab.cluster", "orders").close())
+                .hasMessageContainingAll("zab.cluster", "byte order mark");
+
+        Zab.standalone(directory).close();
+        try (Zab zab = start(directory, mark + "zab.cluster", "orders")) {
+            assertThat(zab.node().status().cluster()).isEqualTo("default");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            id(3) is not in peers(...)    | zab.id=3 is not in zab.peers  | --id 3 is not in --cluster
+            raise memoryBudget(...)       | raise zab.memory-budget       | raise --memory-budget
+            without joinOnly()            | without zab.join-only=true    | without --join-only
+            timeouts(...): heartbeat is 1 | zab.timeouts.heartbeat is 1   | --heartbeat is 1
+            set payloadBytesMax(5)        | set zab.payload-max=5B        | set zab.payload-max=5B
+            the peers of /a/dataDir       | the peers of /a/dataDir       | the peers of /a/dataDir
+            bind(..) failed               | bind(..) failed               | bind(..) failed
+            """)
+    void adviceNamesThePropertyOrTheFlag(String message, String withProperties, String withFlags) {
+        assertThat(PropertyNames.replaceOptions(message)).isEqualTo(withProperties);
+        assertThat(Advice.replaceOptions(message, Key::flagOrProperty)).isEqualTo(withFlags);
+    }
+}
