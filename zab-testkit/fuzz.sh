@@ -37,11 +37,11 @@ for target in "${targets[@]}"; do class_of "$target" >/dev/null; done
 
 # FUZZ_CLASSPATH skips the build. It must list Jazzer, the test classes and their dependencies.
 if [[ -z ${FUZZ_CLASSPATH:-} ]]; then
-  mvn -q -Dquick -pl zab-transport-netty,zab-zookeeper -am test-compile dependency:build-classpath \
+  mvn -q -pl zab-transport-netty,zab-zookeeper -am test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test-classpath.txt
   FUZZ_CLASSPATH=$PWD/zab-testkit/target/test-classes
   for jar in jazzer jazzer-api; do
-    mvn -q -Dquick -N dependency:copy -Dartifact="com.code-intelligence:$jar:$jazzer_version" -DoutputDirectory="$out"
+    mvn -q -N dependency:copy -Dartifact="com.code-intelligence:$jar:$jazzer_version" -DoutputDirectory="$out"
     FUZZ_CLASSPATH+=:$out/$jar-$jazzer_version.jar
   done
   for module in zab-transport-netty zab-zookeeper; do

@@ -101,7 +101,6 @@ final class ConsumerProject {
                 copy,
                 repository,
                 "-Prelease",
-                "-Dquick",
                 "-Dmaven.main.skip",
                 "-Dmaven.test.skip",
                 "-Djapicmp.skip",
