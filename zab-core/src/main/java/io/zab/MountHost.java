@@ -58,6 +58,11 @@ public interface MountHost {
     /** Returns the version of this mount that is active on the cluster, as far as this node knows; 0 if none is. */
     int activeVersion();
 
+    /** Returns whether no other node can connect to this process: it is the only voter, without dynamic membership. */
+    default boolean isStandalone() {
+        return false;
+    }
+
     /**
      * Asks for the activation of this node's version, if that is above {@link MountListener#automaticVersionMax}. It
      * becomes active once every voter and every connected observer runs it. The request lapses after three seconds, so

@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.Applied;
+import io.zab.Members;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
@@ -10,6 +11,7 @@ import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.status.StatusBoard;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,15 @@ final class NodeMountHost implements MountHost {
     @Override
     public int activeVersion() {
         return gate.activeVersion(id);
+    }
+
+    @Override
+    public boolean isStandalone() {
+        Members members = node.admin().members();
+        return config.level() == 1
+                && config.addresses().size() == 1
+                && members.voters().equals(Set.of(config.self()))
+                && members.pendingVoters().isEmpty();
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
 import io.zab.transport.netty.NettyTransport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -244,8 +245,13 @@ public final class Zab implements AutoCloseable {
         recipes.finishBackgroundWork();
     }
 
+    /** See {@link Coordination#finishBackgroundWork(Duration)}. */
+    public void finishBackgroundWork(Duration timeout) {
+        recipes.finishBackgroundWork(timeout);
+    }
+
     /**
-     * Lets the node's consumers and job runners finish, each within its own timeout. It
+     * Lets the node's consumers, job runners and workers finish, each within its own timeout. It
      * then gives up the node's holds, closes the node {@linkplain ZabNode#close() gracefully}, and closes the transport.
      * Idempotent.
      */

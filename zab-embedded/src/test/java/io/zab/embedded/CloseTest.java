@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.recipes.Hold;
+import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkHandler;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +150,48 @@ class CloseTest {
         try (Zab zab = Zab.inMemory()) {
             assertThatThrownBy(() -> zab.queue("mail", Codec.strings()).consume(0, delivery -> {}))
                     .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void closeStopsAWorkItemWhileItsHoldIsValid() throws Exception {
+        CompletableFuture<Hold> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> validAtStop = new CompletableFuture<>();
+        try (Zab zab = Zab.inMemory()) {
+            zab.workGroup("feeds").put("a", 1).get();
+            zab.workGroup("feeds").join(1, new WorkHandler() {
+                @Override
+                public void start(String item, Hold hold) {
+                    started.complete(hold);
+                }
+
+                @Override
+                public CompletionStage<?> stop(String item) {
+                    validAtStop.complete(started.join().isValid());
+                    return validAtStop;
+                }
+            });
+            started.get();
+        }
+        assertThat(validAtStop).isCompletedWithValue(true);
+    }
+
+    @Test
+    void callersTimeoutReplacesThoseOfConsumersAndRunners() throws Exception {
+        Duration day = Duration.ofDays(1);
+        CountDownLatch running = new CountDownLatch(2);
+        CountDownLatch never = new CountDownLatch(1);
+        try (Zab zab = Zab.inMemory()) {
+            WorkQueue<String> queue = zab.queue("mail", Codec.strings());
+            queue.offer("hello").get();
+            queue.consume(1, ConsumerOptions.defaults().closeTimeout(day), delivery -> work(zab, running, never));
+            zab.job("report", Schedule.fixedDelay(day), JobOptions.defaults().stopTimeout(day))
+                    .run(run -> work(zab, running, never));
+            running.await();
+
+            zab.finishBackgroundWork(Duration.ZERO);
+
+            assertThat(queue.take(day, day).get()).isPresent();
         }
     }
 }

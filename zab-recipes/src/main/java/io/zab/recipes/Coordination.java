@@ -22,6 +22,7 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 
@@ -187,11 +188,24 @@ public final class Coordination {
     }
 
     /**
-     * Closes this node's consumers and job runners, and waits for each within its own timeout. The timeouts run
-     * together. The node keeps running, and new ones may be started. Call it before you close the node, or anything
-     * else that the handlers use. A handler or task that calls it does not wait for its own consumer or runner.
+     * Closes this node's consumers and job runners, drains its workers, and waits for each within its own timeout. The
+     * timeouts run together. The node keeps running, and new ones may be started. Call it before you close the node, or
+     * anything else that the handlers use. A handler or task that calls it does not wait for itself.
      */
     public void finishBackgroundWork() {
-        engine.finishBackgroundWork();
+        engine.finishBackgroundWork(null);
+    }
+
+    /**
+     * Like {@link #finishBackgroundWork()}, with this timeout instead of those of the consumers and job runners. What still
+     * runs then is interrupted, and gets a second to return. The timeout also limits the wait for workers.
+     *
+     * @throws IllegalArgumentException if the timeout is negative
+     */
+    public void finishBackgroundWork(Duration timeout) {
+        if (timeout.isNegative()) {
+            throw new IllegalArgumentException("The timeout is " + timeout + ". Use zero or more");
+        }
+        engine.finishBackgroundWork(timeout.compareTo(Limits.DELAY) < 0 ? timeout : Limits.DELAY);
     }
 }

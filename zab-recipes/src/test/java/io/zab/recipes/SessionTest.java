@@ -340,4 +340,17 @@ class SessionTest {
         }
         assertThatThrownBy(() -> lock.acquire().getNow(null)).hasCauseInstanceOf(OverloadedException.class);
     }
+
+    @Test
+    void standaloneNodeKeepsItsHoldsThroughAPauseAndANewEpoch() {
+        ScriptedCluster alone = new ScriptedCluster();
+        alone.node(1).standalone = true;
+        Hold hold = alone.await(alone.zab(1).lock("billing").acquire());
+
+        alone.jump(Duration.ofHours(1));
+        alone.elect(1);
+        alone.advance(ScriptedCluster.LEASE.multipliedBy(2));
+
+        assertThat(hold.isValid()).isTrue();
+    }
 }

@@ -67,4 +67,13 @@ class RequestedActivationTest {
         assertThat(Announcement.decode(ByteBuffer.wrap(bytes))).isEqualTo(reply(OBSERVER));
         assertThat(MountVersion.decode(ByteBuffer.wrap(bytes))).isEqualTo(OWN);
     }
+
+    @Test
+    void mixedClusterActivatesTheHighestVersionThatAllNodesRun() {
+        MountVersion older = new MountVersion(1, "a", 1);
+        requestAndReply();
+        activation.onAnnouncement(OTHER, new Announcement(older, Announcement.Kind.REPLY, List.of()));
+
+        assertThat(activation.takeActivation(VOTERS)).isEqualTo(older);
+    }
 }

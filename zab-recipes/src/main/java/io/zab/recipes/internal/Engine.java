@@ -18,6 +18,7 @@ import io.zab.recipes.internal.job.ControlHandle;
 import io.zab.recipes.internal.job.JobHandle;
 import io.zab.recipes.internal.job.JobState;
 import io.zab.recipes.internal.job.Jobs;
+import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.internal.latch.LatchState;
 import io.zab.recipes.internal.latch.Latches;
 import io.zab.recipes.internal.lock.Candidates;
@@ -46,8 +47,10 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** All recipes of one process, on any {@link RecipeHost}. Only the {@code run} methods start threads. */
 public final class Engine {
@@ -107,16 +110,27 @@ public final class Engine {
         return OverviewReader.read(this, listed);
     }
 
-    /** Stops all consumers and runners before it waits for any, so that their timeouts run together. */
-    public void finishBackgroundWork() {
+    /**
+     * Stops all consumers, runners and workers before it waits for any, so that their timeouts run together.
+     *
+     * @param timeout replaces the timeouts of consumers and runners, unless it is null
+     */
+    public void finishBackgroundWork(@Nullable Duration timeout) {
         List<QueueConsumer> consuming = client.callLocked(consumers::all);
-        List<? extends JobRunner> runners = client.callLocked(jobs::all);
+        List<RunnerClient> runners = client.callLocked(jobs::all);
+        if (timeout != null) {
+            client.runLocked(() -> {
+                consumers.stopWithin(timeout);
+                runners.forEach(runner -> runner.stopWithin(timeout));
+            });
+        }
         for (QueueConsumer consumer : consuming) {
             var unused = consumer.stop();
         }
         for (JobRunner runner : runners) {
             var unused = runner.stop();
         }
+        groups.drainAll(timeout);
         consuming.forEach(QueueConsumer::close);
         runners.forEach(JobRunner::close);
     }

@@ -218,6 +218,11 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     }
 
     @Override
+    public boolean isStandalone() {
+        return host().isStandalone();
+    }
+
+    @Override
     public void requestVersion() {
         host().requestVersion();
     }

@@ -21,7 +21,8 @@ public interface Job extends JobControl {
      * runner waits for a quorum in the background.
      *
      * @throws IllegalArgumentException if the schedule throws or returns a time that is not later than its argument
-     * @throws IllegalStateException if the node has not been started
+     * @throws IllegalStateException if the node has not been started, or already runs this job with another schedule
+     *     or another class of task
      * @throws NodeClosedException if the node is closed
      */
     JobRunner run(JobTask task);

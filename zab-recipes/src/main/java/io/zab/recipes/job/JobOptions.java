@@ -17,18 +17,21 @@ public final class JobOptions {
     private final int retriesAfterCrash;
     private final Duration stopTimeout;
     private final @Nullable Duration maxRunTime;
+    private final Duration initialDelay;
 
     private JobOptions(
             int catchUp,
             @Nullable Duration startWithin,
             int retriesAfterCrash,
             Duration stopTimeout,
-            @Nullable Duration maxRunTime) {
+            @Nullable Duration maxRunTime,
+            Duration initialDelay) {
         this.catchUp = catchUp;
         this.startWithin = startWithin;
         this.retriesAfterCrash = retriesAfterCrash;
         this.stopTimeout = stopTimeout;
         this.maxRunTime = maxRunTime;
+        this.initialDelay = initialDelay;
     }
 
     /**
@@ -36,7 +39,7 @@ public final class JobOptions {
      * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null);
+        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null, Duration.ZERO);
     }
 
     /**
@@ -47,7 +50,12 @@ public final class JobOptions {
      */
     public JobOptions catchUp(int occurrences) {
         return new JobOptions(
-                checked("catchUp", occurrences, 1), startWithin, retriesAfterCrash, stopTimeout, maxRunTime);
+                checked("catchUp", occurrences, 1),
+                startWithin,
+                retriesAfterCrash,
+                stopTimeout,
+                maxRunTime,
+                initialDelay);
     }
 
     /** Returns the most overdue occurrences that run. */
@@ -62,7 +70,8 @@ public final class JobOptions {
      * @param lateness 1 second to 365 days
      */
     public JobOptions startWithin(Duration lateness) {
-        return new JobOptions(catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout, maxRunTime);
+        return new JobOptions(
+                catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout, maxRunTime, initialDelay);
     }
 
     /** Returns how late an occurrence may start; empty if there is no limit. */
@@ -77,7 +86,8 @@ public final class JobOptions {
      * @param retries 0 to 1,000
      */
     public JobOptions retriesAfterCrash(int retries) {
-        return new JobOptions(catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout, maxRunTime);
+        return new JobOptions(
+                catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout, maxRunTime, initialDelay);
     }
 
     /** Returns how often an interrupted run is repeated. */
@@ -87,7 +97,8 @@ public final class JobOptions {
 
     /** Sets how long a run may continue after {@link JobRunner#stop()} before its thread is interrupted. */
     public JobOptions stopTimeout(Duration timeout) {
-        return new JobOptions(catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0), maxRunTime);
+        return new JobOptions(
+                catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0), maxRunTime, initialDelay);
     }
 
     /** Returns the stop timeout. */
@@ -103,12 +114,29 @@ public final class JobOptions {
      * @param time 1 second to 365 days
      */
     public JobOptions maxRunTime(Duration time) {
-        return new JobOptions(catchUp, startWithin, retriesAfterCrash, stopTimeout, checked("maxRunTime", time, 1));
+        return new JobOptions(
+                catchUp, startWithin, retriesAfterCrash, stopTimeout, checked("maxRunTime", time, 1), initialDelay);
     }
 
     /** Returns how long a run may last; empty if there is no limit. */
     public Optional<Duration> maxRunTime() {
         return Optional.ofNullable(maxRunTime);
+    }
+
+    /**
+     * Sets how long this node waits after {@link Job#run} before it follows the schedule. Other nodes may run the job
+     * meanwhile, and a {@linkplain JobControl#trigger() trigger} does not wait.
+     *
+     * @param delay 0, which is the default, to 365 days
+     */
+    public JobOptions initialDelay(Duration delay) {
+        return new JobOptions(
+                catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, checked("initialDelay", delay, 0));
+    }
+
+    /** Returns the initial delay. */
+    public Duration initialDelay() {
+        return initialDelay;
     }
 
     private static int checked(String option, int value, int min) {

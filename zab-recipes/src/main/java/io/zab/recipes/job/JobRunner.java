@@ -3,7 +3,8 @@ package io.zab.recipes.job;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This node's offer to run a job. It outlasts lost sessions, and ends when it or the node is closed.
+ * This node's offer to run a job. It outlasts lost sessions, and ends when it or the node is closed. It counts
+ * towards the limit on the holds and waits of its node.
  *
  * <p>A runner stands by while eight tasks of timed-out or released runs have not returned. After a lost session, it
  * also stands by until its task returns or reaches {@code maxRunTime}.

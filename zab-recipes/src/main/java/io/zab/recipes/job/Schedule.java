@@ -1,12 +1,14 @@
 package io.zab.recipes.job;
 
+import io.zab.recipes.internal.job.FixedDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
  * The times at which a job is due, which are called its occurrences. An implementation must be thread-safe and give
- * the same answers on every node. Occurrences are rounded up to whole milliseconds.
+ * the same answers on every node. Occurrences are rounded up to whole milliseconds. If it throws, the node
+ * logs that and asks it again each second.
  */
 public interface Schedule {
     /**
@@ -17,6 +19,17 @@ public interface Schedule {
      */
     static Schedule every(Duration period) {
         return new FixedRate(period);
+    }
+
+    /**
+     * Returns a schedule whose next occurrence is this long after the end of the job's last run, on any node. A job that
+     * has never run is due at once. After a crash, the delay counts from when the cluster has ended the run. Pass the
+     * result to the job directly: a schedule that wraps it does not learn when runs end.
+     *
+     * @throws IllegalArgumentException unless the delay is 1 ms to 365 days
+     */
+    static Schedule fixedDelay(Duration delay) {
+        return new FixedDelay(delay);
     }
 
     /** Returns the first occurrence that is strictly later than the given time; empty if there is none. */

@@ -21,7 +21,8 @@ public interface Worker extends AutoCloseable {
     void reportLoad(int load);
 
     /**
-     * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further
+     * Stops all items, hands them to the other workers, and leaves the group. Call it, or {@code
+     * finishBackgroundWork}, before closing the node. Further
      * calls change nothing. Each returns a future of its own, with the same outcome.
      *
      * <p>If the worker has a grace period, the group keeps the items for it instead. To leave for good, also call {@link

@@ -206,4 +206,12 @@ class EphemeralKeyTest {
 
         assertThat(watcher.calls).containsExactly("a:->1", "a:1>2");
     }
+
+    @Test
+    void closingTheSecondRegistrationOfAKeyRestoresTheFirst() {
+        register(owner, "a", "1");
+        register(owner, "a", "2").close();
+        cluster.run();
+        assertThat(watcher.calls).endsWith("a:2>-", "a:->1");
+    }
 }

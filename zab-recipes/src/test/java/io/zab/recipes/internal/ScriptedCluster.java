@@ -67,6 +67,8 @@ public final class ScriptedCluster {
         public boolean callbacksBlocked;
         /** How many of this node's next proposals to reject as not applied. */
         public int rejections;
+        /** True: it acts as if no other node could connect. */
+        public boolean standalone;
         /** How far its wall clock is ahead. */
         public Duration skew = Duration.ZERO;
 
@@ -136,6 +138,11 @@ public final class ScriptedCluster {
         @Override
         public int activeVersion() {
             return version;
+        }
+
+        @Override
+        public boolean isStandalone() {
+            return standalone;
         }
 
         @Override

@@ -385,4 +385,67 @@ class JobScenarioTest {
         assertThat(overview.jobs()).hasSize(Overview.ENTRIES_MAX);
         assertThat(overview.truncated()).isTrue();
     }
+
+    @Test
+    void fixedDelayCountsFromTheEndOfTheLastRunOnAnyNode() {
+        job.returnsAtOnce = false;
+        List<RunnerClient> runners = job.deployEverywhere(Schedule.fixedDelay(Duration.ofSeconds(5)), DEFAULTS);
+        job.advanceTo(12);
+        job.last().end().accept(null);
+        cluster.await(runners.get(job.last().node() - 1).stop());
+        job.advanceTo(30);
+        assertThat(job.seconds()).containsExactly(0L, 17L);
+    }
+
+    @Test
+    void fixedDelayContinuesAfterACrash() {
+        job.returnsAtOnce = false;
+        Schedule delayed = Schedule.fixedDelay(Duration.ofSeconds(5));
+        job.deploy(2, delayed, DEFAULTS);
+        job.advanceTo(10);
+        job.deploy(3, delayed, DEFAULTS);
+        cluster.restart(2);
+        job.advanceTo(30);
+        assertThat(job.seconds()).containsExactly(0L, 19L);
+    }
+
+    @Test
+    void initialDelayPostponesTheFirstRun() {
+        job.deploy(1, Schedule.fixedDelay(Duration.ofSeconds(5)), DEFAULTS.initialDelay(Duration.ofSeconds(7)));
+        job.advanceTo(13);
+        assertThat(job.seconds()).containsExactly(7L, 12L);
+    }
+
+    @Test
+    void secondScheduleOrTaskOnOneNodeIsRefusedUntilTheFirstRunnerStops() {
+        Schedule other = Schedule.every(Duration.ofSeconds(7));
+        RunnerClient first = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("every PT10S");
+        assertThatThrownBy(() -> cluster.zab(1)
+                        .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS)
+                        .run(run -> {}))
+                .hasMessageContaining("another task");
+        job.advanceTo(11);
+        assertThat(job.seconds()).containsExactly(10L);
+
+        var unused = first.stop();
+        job.deploy(1, other, DEFAULTS);
+        job.advanceTo(18);
+        assertThat(job.starts).hasSize(2);
+    }
+
+    @Test
+    void callersTimeoutReplacesThatOfAStopInProgress() {
+        job.returnsAtOnce = false;
+        RunnerClient runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(11);
+        var unused = runner.stop();
+        runner.stopWithin(Duration.ofSeconds(30));
+        job.advanceTo(40);
+        assertThat(job.interrupts).isZero();
+        job.advanceTo(42);
+        assertThat(job.interrupts).isOne();
+    }
 }

@@ -37,11 +37,13 @@ final class JobWorkload implements RecipeWorkload {
     private final Map<SimNode, RunnerClient> runners = new LinkedHashMap<>();
     private final Set<Attempt> started = new HashSet<>();
     private final Map<SimNode, JobRun> lastRuns = new HashMap<>();
+    private final JobProgress progress;
     private int hangsLeft;
     private long highestToken;
     private long claimedToken;
     private boolean settling;
-    private boolean ranOnTime;
+    /** The token of the first run at the true time after the faults; 0 until then. */
+    private long onTimeToken;
 
     JobWorkload(RecipeRun run) {
         this.run = run;
@@ -57,6 +59,7 @@ final class JobWorkload implements RecipeWorkload {
                 ? unlimited
                 : unlimited.maxRunTime(Duration.ofSeconds(1).plusNanos(run.upToLeases(1)));
         hangsLeft = options.maxRunTime().isPresent() ? 2 : 0;
+        progress = new JobProgress(run, periodMillis, options.catchUp());
     }
 
     @Override
@@ -119,11 +122,23 @@ final class JobWorkload implements RecipeWorkload {
 
         @Override
         public void launch(JobRun started, Consumer<Throwable> onEnd) {
+            end = () -> {};
+            // The task's thread may be scheduled late.
+            node.after(run.isLoaded() && run.oneIn(4) ? run.upToLeases(0.2) : 0, () -> {
+                if (started.isValid()) {
+                    perform(started, onEnd);
+                } else {
+                    onEnd.accept(new NotLaunchedException("the run was no longer valid"));
+                }
+            });
+        }
+
+        private void perform(JobRun started, Consumer<Throwable> onEnd) {
+            progress.onLaunch(started.token());
             run.guarded(() -> onStart(node, started));
             if (hangsLeft > 0 && run.isLoaded() && run.oneIn(4)) {
                 hangsLeft--;
                 run.count(Activity.HUNG_JOB_RUNS);
-                end = () -> {};
                 return;
             }
             boolean[] ended = {false};
@@ -163,16 +178,23 @@ final class JobWorkload implements RecipeWorkload {
             highestToken = job.token();
             lastRuns.put(node, job);
         }
-        ranOnTime |= settling && !job.isTriggered() && Math.abs(early) < SLACK_MILLIS;
+        if (onTimeToken == 0 && settling && !job.isTriggered() && Math.abs(early) < SLACK_MILLIS) {
+            onTimeToken = job.token();
+        }
     }
 
     @Override
     public void afterRecord(LogEntry entry) {
         JobRow job = run.reference().engine.jobState().job(NAME);
+        if (job != null) {
+            progress.afterRecord(entry, job);
+        }
         if (job == null || job.current().token() == claimedToken) {
             return;
         }
-        if (claimedToken != 0) {
+        boolean givenBack =
+                entry.isFor(LogEntry.UNLAUNCHED_RUNS) && !job.current().exists();
+        if (claimedToken != 0 && !givenBack) {
             run.check(job.past().run().token() == claimedToken, "RunsDoNotOverlap", "a run was replaced in %s", job);
             if (job.past().outcome() == JobStatus.Outcome.INTERRUPTED) {
                 run.count(Activity.INTERRUPTED_JOB_RUNS);
@@ -181,14 +203,15 @@ final class JobWorkload implements RecipeWorkload {
         claimedToken = job.current().token();
     }
 
-    /** Once the clocks are corrected, the job must run at the true time again. Then its runners stop. */
+    /** Once the clocks are corrected, the job must run at the true time again, and owe no run. Then its runners stop. */
     @Override
     public String settle() {
         run.wallClocks.correctAll();
         settling = true;
         runners.keySet().removeIf(node -> !node.isOpen());
         JobStatus status = run.reference().engine.jobState().status(NAME);
-        if (ranOnTime) {
+        String owed = progress.owedThrough(onTimeToken);
+        if (onTimeToken != 0 && owed == null) {
             List.copyOf(runners.keySet()).forEach(this::undeploy);
             return status.nodes().isEmpty() && status.currentRun().isEmpty() ? null : status + " has runners";
         }
@@ -199,6 +222,6 @@ final class JobWorkload implements RecipeWorkload {
                 run.expect(node, node.zab().jobControl(NAME).resume(), done -> {});
             }
         }
-        return status + " has not run at the true time since the clocks were corrected";
+        return owed != null ? owed : status + " has not run at the true time since the clocks were corrected";
     }
 }

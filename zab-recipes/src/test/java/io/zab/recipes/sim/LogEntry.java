@@ -13,6 +13,8 @@ record LogEntry(long zxid, int proposer, byte[] bytes, Object result) {
     static final int LOCKS = 2;
     static final int QUEUES = 3;
     static final int BARRIERS = 8;
+    static final int JOBS = 16;
+    static final int UNLAUNCHED_RUNS = 48;
 
     boolean isFor(int part) {
         return bytes[0] == part;

@@ -223,22 +223,25 @@ final class WorkGroupWorkload implements RecipeWorkload {
         }
     }
 
-    /** At rest, the handlers run exactly the items of the group, each with its current token. */
+    /** At rest, every item has an owner, and the handlers run exactly these items, each with its current token. */
     @Override
     public String settle() {
         List<Handler> live =
                 workers.stream().filter(handler -> handler.node.isOpen()).toList();
+        if (live.isEmpty()) {
+            run.openNodes().forEach(this::act);
+            return "the group has no worker";
+        }
         List<String> running = new ArrayList<>();
         live.forEach(handler -> handler.running.forEach(
                 (item, hold) -> running.add(item + "@" + (hold.isValid() ? hold.token() : "invalid"))));
         List<String> assigned = new ArrayList<>();
         for (PersistentMap.Node<Long, Item> row : before) {
             Item item = row.value();
-            if (item.revoked() || item.owner().isNone() != live.isEmpty()) {
+            if (item.revoked() || item.owner().isNone()) {
                 return item + " is not at rest with " + live.size() + " workers";
-            } else if (!live.isEmpty()) {
-                assigned.add(item.name() + "@" + item.token());
             }
+            assigned.add(item.name() + "@" + item.token());
         }
         Collections.sort(running);
         Collections.sort(assigned);

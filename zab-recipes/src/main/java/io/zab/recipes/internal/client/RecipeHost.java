@@ -85,6 +85,11 @@ public interface RecipeHost {
     /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
     void wakeUp();
 
+    /** See {@link MountHost#isStandalone}. */
+    default boolean isStandalone() {
+        return false;
+    }
+
     /** Returns whether the mount is active. */
     boolean isActive();
 

@@ -179,7 +179,8 @@ public final class SessionKeeper {
     }
 
     private void extend(Attempt attempt, long renewalBegan) {
-        long until = renewalBegan + leaseNanos();
+        // A standalone node applies the end of its session before any later grant, so its lease needs no time limit.
+        long until = renewalBegan + (client.host().isStandalone() ? RecipeHost.NEVER.toNanos() : leaseNanos());
         if (attempt.lease != null) {
             attempt.lease.extendTo(until);
         } else if (client.scheduler().now() < until) {

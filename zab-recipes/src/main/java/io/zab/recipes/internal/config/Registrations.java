@@ -5,7 +5,6 @@ import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
-import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionTask;
 import io.zab.recipes.internal.client.SharedResult;
@@ -64,7 +63,7 @@ final class Registrations implements StateListener {
         private final String key;
         private final byte[] value;
         private final SharedResult<Long> registered = new SharedResult<>(client);
-        /** The session of the last successful write; 0 before the first one. */
+        /** The session of the last successful write; 0 before the first one, and -1 if it was replaced. */
         private long writtenIn;
 
         private boolean proposed;
@@ -138,8 +137,25 @@ final class Registrations implements StateListener {
             registered.fail(why);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
-                client.outbox().send(store.encode(new ConfigCommand.Unregister(key, id)), Outbox.Waiter.NONE);
+                client.outbox().send(store.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
             }
+        }
+
+        /** This registration may have replaced an earlier one of this node, which is still open. */
+        private void restoreEarlier() {
+            if (client.isClosed() || !isWritten()) {
+                return;
+            }
+            keys.stream()
+                    .filter(other -> other.key.equals(key))
+                    .reduce((earlier, later) -> later)
+                    .filter(latest -> latest.id - id < 0)
+                    .ifPresent(Key::rewrite);
+        }
+
+        private void rewrite() {
+            writtenIn = -1;
+            write();
         }
 
         @Override

@@ -48,6 +48,10 @@ public record JobRow(
         public boolean exists() {
             return token != 0;
         }
+
+        boolean hasSameOccurrence(Run other) {
+            return occurrence == other.occurrence && triggered == other.triggered;
+        }
     }
 
     /** The last run that has ended, and the counts of all such runs. */

@@ -49,10 +49,17 @@ public final class JobState extends RecipeState<JobCommand> {
     /** The runners of each job that has any, by schedule. */
     private final Map<String, TreeMap<String, TreeSet<ClaimId>>> deployed = new HashMap<>();
 
+    private final UnlaunchedRuns unlaunched;
     private @Nullable JobCommand timeCommand;
 
     public JobState(ReplicatedState state) {
         super(state, 16, Codec.records(JobCommand.class));
+        unlaunched = new UnlaunchedRuns(state, this);
+    }
+
+    @Override
+    protected UnlaunchedRuns extension() {
+        return unlaunched;
     }
 
     private static long charge(String name, JobRow job) {
@@ -211,7 +218,8 @@ public final class JobState extends RecipeState<JobCommand> {
     }
 
     /** Returns the runner if it may plan or start a run now; else null. */
-    private @Nullable Runner entitled(ClaimId claim, long revision) {
+    @Nullable
+    Runner entitled(ClaimId claim, long revision) {
         Runner runner = runners.get(claim);
         if (runner == null
                 || !state.sessions().belongsToProposer(claim.session())
@@ -262,7 +270,10 @@ public final class JobState extends RecipeState<JobCommand> {
                 agenda = agenda.withTriggered(false);
                 yield newRun(start, start.time(), 1, true);
             }
-            case RETRY -> newRun(start, last.occurrence(), last.attempt() + 1, last.triggered());
+            case RETRY -> {
+                unlaunched.forget(runner.name(), last::hasSameOccurrence);
+                yield newRun(start, last.occurrence(), last.attempt() + 1, last.triggered());
+            }
         };
         put(runner.name(), new JobRow(state.zxid(), job.schedules(), agenda, started, run, job.past()));
         return true;
@@ -313,7 +324,17 @@ public final class JobState extends RecipeState<JobCommand> {
 
     @Override
     protected void onTimer(long token) {
-        endRun(revoked.require(token), Outcome.INTERRUPTED, JobRow.NEVER, "");
+        endUnreportedRun(revoked.require(token));
+    }
+
+    void endUnreportedRun(String name) {
+        endRun(name, Outcome.INTERRUPTED, JobRow.NEVER, "");
+    }
+
+    /** Sets the run in progress without recording an outcome, and gives the job a new revision. */
+    void setCurrent(String name, JobRow.Run run) {
+        JobRow job = jobs.require(name);
+        put(name, new JobRow(state.zxid(), job.schedules(), job.agenda(), job.started(), run, job.past()));
     }
 
     private void endRun(String name, Outcome outcome, long time, String failure) {
@@ -352,6 +373,7 @@ public final class JobState extends RecipeState<JobCommand> {
                             Refusal.Cause.IN_USE, "a node still runs " + named(name) + ". Close its runners first");
                 }
                 jobs.remove(name);
+                unlaunched.forget(name, run -> true);
                 return true;
             }
         }
@@ -359,7 +381,7 @@ public final class JobState extends RecipeState<JobCommand> {
         return true;
     }
 
-    private static @Nullable Refusal checkTime(long time) {
+    static @Nullable Refusal checkTime(long time) {
         return Checks.range("the time", time, 0, JobRow.TIME_MAX);
     }
 
@@ -392,8 +414,10 @@ public final class JobState extends RecipeState<JobCommand> {
             return bySchedule.isEmpty() ? null : bySchedule;
         });
         state.unregisterClaim(claim);
-        if (jobs.require(runner.name()).current().runner().equals(claim)) {
-            endRun(runner.name(), Outcome.INTERRUPTED, JobRow.NEVER, "");
+        JobRow.Run current = jobs.require(runner.name()).current();
+        if (current.runner().equals(claim)) {
+            unlaunched.onRunnerLost(runner.name(), current);
+            endUnreportedRun(runner.name());
         } else {
             runnersOf(runner.name()).forEach(state::markChanged);
         }

@@ -4,6 +4,7 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.internal.state.Checks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,8 +46,24 @@ public final class Jobs implements StateListener {
 
     void add(RunnerClient runner) {
         client.requireOpen();
+        runners.getOrDefault(runner.name, List.of()).stream()
+                .filter(RunnerClient::isServing)
+                .findFirst()
+                .ifPresent(first -> checkSecondRunner(first, runner));
         runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
         runner.advance();
+    }
+
+    /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
+    private static void checkSecondRunner(RunnerClient first, RunnerClient second) {
+        String job = JobState.named(first.name);
+        boolean sameSchedule = first.schedule.equals(second.schedule);
+        if (!sameSchedule || !first.taskClass.equals(second.taskClass)) {
+            throw new IllegalStateException("This node already runs " + job + " with "
+                    + (sameSchedule ? "another task" : "the schedule " + Checks.quote(first.schedule))
+                    + ", and only one of the two would run. Use another name, or stop the first runner");
+        }
+        LOG.warn("This node has several runners of {}. Only one of them runs each occurrence", job);
     }
 
     void remove(RunnerClient runner) {

@@ -31,6 +31,9 @@ final class Occurrences {
     }
 
     Decision decide(JobRow job, long now) {
+        if (schedule instanceof FixedDelay) {
+            return decideAfterLastRun(job, now);
+        }
         StartedOccurrences started = job.started();
         long first = job.agenda().next();
         if (!description.equals(job.agenda().schedule())) {
@@ -53,6 +56,41 @@ final class Occurrences {
             first = oldestToCatchUp(first, now, started);
         }
         return first <= now ? new Decision(first, after(first, started)) : new Decision(JobRow.NEVER, first);
+    }
+
+    /** A start plans no next occurrence, because that depends on when the run ends. */
+    private Decision decideAfterLastRun(JobRow job, long now) {
+        long due;
+        if (!job.past().run().exists()) {
+            due = now;
+        } else if (job.past().endedAt() <= now) {
+            due = ask(job.past().endedAt());
+        } else {
+            // The end was not reported, or by a clock that was ahead. The first plan after it stands in for it.
+            due = Math.min(
+                    ask(now),
+                    description.equals(job.agenda().schedule()) ? job.agenda().next() : JobRow.NEVER);
+        }
+        if (isTooLate(due, now)) {
+            due = now;
+        }
+        if (job.started().covering(due) != null) {
+            due = after(due, job.started());
+        }
+        return due <= now ? new Decision(due, JobRow.NEVER) : new Decision(JobRow.NEVER, due);
+    }
+
+    /** Unlike the other methods, this one does not call the schedule. */
+    boolean isTooLate(long occurrence, long now) {
+        return options.startWithin()
+                .filter(limit -> now - occurrence > limit.toMillis())
+                .isPresent();
+    }
+
+    /** Returns whether the options skip a run that was given back, as they would if it had never been claimed. */
+    boolean skips(JobRow.Run run, long now) {
+        return !run.triggered()
+                && (isTooLate(run.occurrence(), now) || hasEnoughDue(run.occurrence(), now, StartedOccurrences.NONE));
     }
 
     /** Bisects for the latest time after which enough occurrences are due, and returns the first of those. */

@@ -1,7 +1,9 @@
 package io.zab.recipes.internal.job;
 
+import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
@@ -24,8 +26,13 @@ final class RunSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     interface EndListener {
-        /** Called once per run, when its task has returned or was abandoned. The failure is empty if it threw nothing. */
-        void onRunEnd(ActiveRun run, Outcome outcome, String failure);
+        /**
+         * Called once per run, when its task has returned or was abandoned.
+         *
+         * @param outcome null if the run is to be given back
+         * @param failure empty if the task threw nothing
+         */
+        void onRunEnd(ActiveRun run, @Nullable Outcome outcome, String failure);
     }
 
     private final RecipeClient client;
@@ -39,6 +46,8 @@ final class RunSupervisor {
     /** Revokes the active run at its deadline, and then ends the wait for its task. */
     private Scheduler.@Nullable Alarm alarm;
 
+    private ClaimId starting = ClaimId.NONE;
+    private JobRow.Run watched = JobRow.Run.NONE;
     private long deadline;
     private boolean revoked;
     private long lastToken;
@@ -75,7 +84,16 @@ final class RunSupervisor {
     }
 
     /** Begins the job's current run if this runner has just won it, and revokes a run that was released by force. */
-    void follow(JobRow.Run current, ClaimId runner, Lease lease) {
+    void follow(JobRow job, ClaimId runner, Lease lease) {
+        if (watched.exists() && watched.equals(job.past().run()) && job.past().endedAt() == JobRow.NEVER) {
+            LOG.warn(
+                    "The run of {} with token {} is recorded as interrupted: peer {} stopped or was cut off",
+                    JobState.named(name),
+                    watched.token(),
+                    watched.peer());
+        }
+        JobRow.Run current = job.current();
+        watched = current;
         if (current.runner().equals(runner) && current.token() != lastToken) {
             begin(current, lease);
         }
@@ -85,16 +103,43 @@ final class RunSupervisor {
         }
     }
 
-    void onClaimLost() {
+    /** Notes a proposed start whose result is open, or with {@link ClaimId#NONE} that this node has applied it. */
+    void setStarting(ClaimId runner) {
+        starting = runner;
+    }
+
+    /** The runner no longer follows its claim. Its last start may still win, or have won unseen. */
+    void onClaimEnd(String because) {
+        if (!starting.isNone() && canGiveBack()) {
+            giveBack(starting, lastToken + 1, Long.MAX_VALUE, Outbox.Waiter.NONE);
+        }
+        starting = ClaimId.NONE;
         if (active != null) {
             active.hold().lose();
-            starter.interrupt();
+            interrupt(because);
         }
     }
 
-    /** Interrupts the active run's task. The run stays valid. */
-    void interrupt() {
+    private boolean canGiveBack() {
+        return client.host().activeVersion() >= 3;
+    }
+
+    void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {
+        byte[] record = state.extension().encode(new UnlaunchedRuns.Command.GiveBack(name, runner, fromToken, toToken));
+        if (client.isClosed()) {
+            // The outbox has stopped, but a closing node still accepts proposals.
+            client.host()
+                    .propose(record, MountHost.Lane.DIRECT, client.settings().lease(), (result, failure) -> {});
+            waiter.done(null);
+        } else {
+            client.outbox().send(record, waiter);
+        }
+    }
+
+    /** Interrupts the active run's task, without invalidating the run. */
+    void interrupt(String because) {
         if (active != null) {
+            LOG.warn("Interrupting {} with token {}: {}", active, active.token(), because);
             starter.interrupt();
         }
     }
@@ -125,15 +170,14 @@ final class RunSupervisor {
             return;
         }
         revoked = true;
-        LOG.warn("Interrupting {} with token {}: {}", run, run.token(), because);
         run.hold().lose();
         cancelAlarm();
         alarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
             LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
             abandonedTasks++;
-            end(run, "");
+            end(run, "", true);
         });
-        starter.interrupt();
+        interrupt(because);
     }
 
     private void cancelAlarm() {
@@ -146,14 +190,17 @@ final class RunSupervisor {
     /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
     private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
         String failure = thrown == null ? "" : describe(thrown);
+        boolean launched = !(thrown instanceof TaskStarter.NotLaunchedException);
         try {
-            if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
+            if (thrown != null && !launched) {
+                LOG.warn("This node did not launch {}: {}", run, thrown.getMessage());
+            } else if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
                 LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
             }
         } finally {
             client.runLocked(() -> {
                 if (run.equals(active)) {
-                    end(run, failure);
+                    end(run, failure, launched);
                 } else {
                     abandonedTasks--;
                     onAbandonedTaskEnd.run();
@@ -162,7 +209,7 @@ final class RunSupervisor {
         }
     }
 
-    private void end(ActiveRun run, String failure) {
+    private void end(ActiveRun run, String failure, boolean launched) {
         active = null;
         cancelAlarm();
         client.endManagedTask();
@@ -171,7 +218,7 @@ final class RunSupervisor {
             run.hold().lose();
             outcome = Outcome.INTERRUPTED;
         }
-        listener.onRunEnd(run, outcome, failure);
+        listener.onRunEnd(run, launched || !canGiveBack() ? outcome : null, failure);
     }
 
     /** Returns the start of an exception's text, without the unpaired surrogates that a codec would reject. */

@@ -13,10 +13,13 @@ import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,13 +72,15 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     final String name;
+    final String schedule;
+    final Class<?> taskClass;
 
     private final Jobs jobs;
-    private final String schedule;
     private final Occurrences occurrences;
     private final JobOptions options;
     private final RunSupervisor supervisor;
     private final SharedResult<Void> stopped;
+    private final long initialDelayEnd;
     private Membership membership = Membership.ABSENT;
     private Mode mode = Mode.SERVING;
     private Step step = Step.NONE;
@@ -98,6 +103,12 @@ public final class RunnerClient extends Claim implements JobRunner {
         this.options = options;
         this.supervisor = new RunSupervisor(jobs, name, options, starter, this::onRunEnd, this::advance);
         this.stopped = new SharedResult<>(client);
+        this.taskClass = starter.taskClass();
+        this.initialDelayEnd = client.scheduler().now() + options.initialDelay().toNanos();
+    }
+
+    boolean isServing() {
+        return mode == Mode.SERVING;
     }
 
     /** Returns whether the cluster is about to learn of this runner. */
@@ -170,7 +181,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     protected void refresh() {
         membership = Membership.JOINED;
         jobs.clock.start();
-        supervisor.follow(job().current(), claimId(), lease());
+        supervisor.follow(job(), claimId(), lease());
         if (step == Step.JOINING) {
             endStep(0);
         } else {
@@ -190,7 +201,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             membership = Membership.ABSENT;
         }
         stopIfNodeClosed();
-        supervisor.onClaimLost();
+        supervisor.onClaimEnd(client.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
         if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
             jobs.warnOfDelay(name, failure);
         }
@@ -228,11 +239,19 @@ public final class RunnerClient extends Claim implements JobRunner {
         }
         JobRow.Agenda agenda = job.agenda();
         long now = jobs.clock.now();
-        if (!agenda.paused()
+        long initialWait = initialDelayEnd - client.scheduler().now();
+        JobRow.Run last = job.past().run();
+        JobRow.Run givenBack = jobs.state.extension().next(name, job);
+        if (initialWait > 0 && !agenda.triggered()) {
+            alarm = client.scheduler().after(initialWait, this::advance);
+        } else if (!agenda.paused()
                 && job.past().outcome() == Outcome.INTERRUPTED
-                && job.past().run().attempt() <= options.retriesAfterCrash()
-                && !isTooLate(job.past().run().occurrence(), now)) {
+                && last.attempt() <= options.retriesAfterCrash()
+                && (givenBack == null || !givenBack.hasSameOccurrence(last))
+                && !occurrences.isTooLate(last.occurrence(), now)) {
             startExtraRun(job, Cause.RETRY, now);
+        } else if (givenBack != null) {
+            consultSchedule(job, () -> occurrences.skips(givenBack, now), skip -> reclaim(job, givenBack, now, skip));
         } else if (agenda.triggered()) {
             startExtraRun(job, Cause.TRIGGER, now);
         } else if (!agenda.paused()) {
@@ -241,15 +260,15 @@ public final class RunnerClient extends Claim implements JobRunner {
             if (wait > 0 && confirmed == job.revision() && schedule.equals(agenda.schedule())) {
                 alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
             } else {
-                consultSchedule(job, now);
+                consultSchedule(job, () -> occurrences.decide(job, now), decision -> onDecision(job, now, decision));
             }
         }
     }
 
-    private boolean isTooLate(long occurrence, long now) {
-        return options.startWithin()
-                .filter(limit -> now - occurrence > limit.toMillis())
-                .isPresent();
+    private void reclaim(JobRow job, JobRow.Run run, long now, boolean skip) {
+        UnlaunchedRuns.Command reclaim =
+                new UnlaunchedRuns.Command.Reclaim(claimId(), job.revision(), run.token(), now, skip);
+        propose(jobs.state.extension().encode(reclaim), job);
     }
 
     private void startExtraRun(JobRow job, Cause cause, long now) {
@@ -258,15 +277,16 @@ public final class RunnerClient extends Claim implements JobRunner {
         }
     }
 
-    private void consultSchedule(JobRow job, long now) {
+    /** Decides without the monitor, and acts on the decision unless the job or this runner has changed meanwhile. */
+    private <D> void consultSchedule(JobRow job, Supplier<D> decide, Consumer<D> act) {
         if (!jobs.slots.acquire(this)) {
             return;
         }
         step = Step.CONSULTING_SCHEDULE;
         client.host().dispatch(() -> {
-            Occurrences.Decision decision;
+            D decision;
             try {
-                decision = occurrences.decide(job, now);
+                decision = decide.get();
             } catch (Throwable t) {
                 String problem = "its schedule failed with " + RunSupervisor.describe(t);
                 client.runLocked(() -> {
@@ -275,7 +295,13 @@ public final class RunnerClient extends Claim implements JobRunner {
                 });
                 return;
             }
-            client.runLocked(() -> onDecision(job, now, decision));
+            client.runLocked(() -> {
+                if (mode != Mode.SERVING || membership != Membership.JOINED || job().revision() != job.revision()) {
+                    endStep(0);
+                } else {
+                    act.accept(decision);
+                }
+            });
         });
     }
 
@@ -283,11 +309,9 @@ public final class RunnerClient extends Claim implements JobRunner {
         JobRow.Agenda agenda = job.agenda();
         boolean planned = schedule.equals(agenda.schedule());
         long steady = client.scheduler().now();
-        if (mode != Mode.SERVING || membership != Membership.JOINED || job().revision() != job.revision()) {
-            endStep(0);
-        } else if (decision.start() != JobRow.NEVER) {
+        if (decision.start() != JobRow.NEVER) {
             long now = Math.max(decidedAt, jobs.clock.now());
-            if (isTooLate(decision.start(), now)) {
+            if (occurrences.isTooLate(decision.start(), now)) {
                 endStep(0);
                 return;
             }
@@ -298,7 +322,10 @@ public final class RunnerClient extends Claim implements JobRunner {
         } else if (planned && decision.next() == agenda.next()) {
             confirmed = job.revision();
             endStep(0);
-        } else if (planned && decision.next() < agenda.next() && steady < replanNotBefore) {
+        } else if (planned
+                && agenda.next() != JobRow.NEVER
+                && decision.next() < agenda.next()
+                && steady < replanNotBefore) {
             // Two nodes with different times would otherwise correct each other without a pause.
             jobs.clock.remeasureSoon();
             endStep(replanNotBefore - steady);
@@ -309,27 +336,34 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     private void propose(JobCommand command, JobRow basis) {
+        propose(jobs.state.encode(command), basis);
+    }
+
+    private void propose(byte[] record, JobRow basis) {
         step = Step.PROPOSING;
-        client.host()
-                .propose(jobs.state.encode(command), MountHost.Lane.DIRECT, RecipeHost.NEVER, (result, failure) -> {
-                    JobRow job = jobs.state.job(name);
-                    endStep(job != null && job.revision() != basis.revision() ? 0 : RETRY_NANOS);
-                });
+        supervisor.setStarting(claimId());
+        client.host().propose(record, MountHost.Lane.DIRECT, RecipeHost.NEVER, (result, failure) -> {
+            if (failure == null) {
+                supervisor.setStarting(ClaimId.NONE);
+            }
+            JobRow job = jobs.state.job(name);
+            endStep(job != null && job.revision() != basis.revision() ? 0 : RETRY_NANOS);
+        });
     }
 
     // ---- Recording outcomes
 
-    private void onRunEnd(ActiveRun run, Outcome ofTask, String failure) {
-        if (membership == Membership.JOINED && run.lease().isValid()) {
+    private void onRunEnd(ActiveRun run, @Nullable Outcome ofTask, String failure) {
+        if (ofTask == null) {
+            run.hold().lose();
+            notBefore = client.scheduler().now() + SLOW_RETRY_NANOS;
+            supervisor.giveBack(run.row().runner(), run.token(), run.token(), awaitRecording());
+        } else if (membership == Membership.JOINED && run.lease().isValid()) {
             run.hold().invalidate();
             Outcome outcome = mode == Mode.OVERDUE ? Outcome.INTERRUPTED : ofTask;
             JobCommand finish = new JobCommand.Finish(
                     claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
-            finishing++;
-            client.outbox().send(jobs.state.encode(finish), notRecorded -> {
-                finishing--;
-                advance();
-            });
+            client.outbox().send(jobs.state.encode(finish), awaitRecording());
         } else {
             run.hold().lose();
             // The run is invalid, so the next run need not wait for the old session to expire.
@@ -337,6 +371,14 @@ public final class RunnerClient extends Claim implements JobRunner {
         }
         jobs.slots.releaseIf(step == Step.NONE, this);
         advance();
+    }
+
+    private Outbox.Waiter awaitRecording() {
+        finishing++;
+        return notRecorded -> {
+            finishing--;
+            advance();
+        };
     }
 
     // ---- Stopping
@@ -372,15 +414,26 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     private void beginStop() {
         if (mode == Mode.SERVING) {
-            mode = Mode.STOPPING;
-            stopAlarm = client.scheduler().after(options.stopTimeout().toNanos(), () -> {
-                mode = Mode.OVERDUE;
-                stopAlarm = client.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
-                supervisor.interrupt();
-                advance();
-            });
-            advance();
+            stopWithin(options.stopTimeout());
         }
+    }
+
+    /** Begins to stop, or replaces the timeout of a stop that has begun. */
+    public void stopWithin(Duration timeout) {
+        if (mode == Mode.OVERDUE) {
+            return;
+        }
+        mode = Mode.STOPPING;
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        stopAlarm = client.scheduler().after(timeout.toNanos(), () -> {
+            mode = Mode.OVERDUE;
+            stopAlarm = client.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
+            supervisor.interrupt("it did not finish within the stop timeout of " + timeout);
+            advance();
+        });
+        advance();
     }
 
     private void giveUpWaiting() {
@@ -405,6 +458,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             return;
         }
         membership = Membership.LEFT;
+        supervisor.onClaimEnd("its runner has stopped");
         jobs.remove(this);
         client.claims().withdraw(this, failure -> {
             if (stopAlarm != null) {

@@ -26,16 +26,17 @@ final class TaskThreads implements TaskStarter {
         try {
             started.start();
         } catch (OutOfMemoryError noThread) {
-            onEnd.accept(noThread);
+            onEnd.accept(new NotLaunchedException("no thread could be started: " + noThread));
         }
     }
 
     private @Nullable Throwable perform(JobRun run) {
         try {
             // The process may have been paused since the run was claimed.
-            if (run.isValid()) {
-                task.run(run);
+            if (!run.isValid()) {
+                return new NotLaunchedException("the run was no longer valid");
             }
+            task.run(run);
             return null;
         } catch (Throwable t) {
             return t;
@@ -48,6 +49,11 @@ final class TaskThreads implements TaskStarter {
         if (running != null) {
             running.interrupt();
         }
+    }
+
+    @Override
+    public Class<?> taskClass() {
+        return task.getClass();
     }
 
     @Override

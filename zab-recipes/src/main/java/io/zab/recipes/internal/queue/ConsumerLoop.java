@@ -16,6 +16,7 @@ import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.ConsumerStats;
 import io.zab.recipes.queue.MessageHandler;
 import io.zab.recipes.queue.QueueConsumer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -62,6 +63,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     private int unconfirmed;
 
     private boolean paused;
+    private volatile long interruptAt;
     private boolean stopping;
     private long nextWarningAt;
     private Scheduler.@Nullable Alarm stopAlarm;
@@ -226,10 +228,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     private void beginStop() {
         if (!stopping) {
             stopping = true;
-            stopAlarm = client.scheduler().after(options.closeTimeout().toNanos(), () -> {
-                stopAlarm = client.scheduler().after(GRACE_NANOS, this::finishStop);
-                interruptHandlers();
-            });
+            scheduleInterrupt(options.closeTimeout());
             Outbox.Waiter allWithdrawn = confirmation();
             List<Take> waiting = List.copyOf(takes);
             takes.clear();
@@ -237,6 +236,25 @@ final class ConsumerLoop<T> implements QueueConsumer {
             allWithdrawn.done(null);
         }
         advance();
+    }
+
+    /** Begins to stop, or replaces the timeout of a stop that has begun. */
+    void stopWithin(Duration timeout) {
+        beginStop();
+        if (stopped.getCount() > 0) {
+            scheduleInterrupt(timeout);
+        }
+    }
+
+    private void scheduleInterrupt(Duration timeout) {
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        interruptAt = client.scheduler().now() + timeout.toNanos();
+        stopAlarm = client.scheduler().at(interruptAt, () -> {
+            stopAlarm = client.scheduler().after(GRACE_NANOS, this::finishStop);
+            interruptHandlers();
+        });
     }
 
     void onNodeClosed() {
@@ -288,8 +306,11 @@ final class ConsumerLoop<T> implements QueueConsumer {
         }
         try {
             // The alarms normally end this wait, but they stop with the node.
-            if (!stopped.await(options.closeTimeout().toNanos() + 2 * GRACE_NANOS, TimeUnit.NANOSECONDS)) {
-                client.runLocked(this::interruptHandlers);
+            while (!stopped.await(GRACE_NANOS, TimeUnit.NANOSECONDS)) {
+                if (client.scheduler().now() > interruptAt + GRACE_NANOS) {
+                    client.runLocked(this::interruptHandlers);
+                    return;
+                }
             }
         } catch (InterruptedException e) {
             client.runLocked(this::interruptHandlers);

@@ -4,6 +4,7 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.queue.QueueConsumer;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,10 @@ public final class Consumers implements StateListener {
 
     public List<QueueConsumer> all() {
         return List.copyOf(running);
+    }
+
+    public void stopWithin(Duration timeout) {
+        List.copyOf(running).forEach(consumer -> consumer.stopWithin(timeout));
     }
 
     void add(ConsumerLoop<?> consumer) {

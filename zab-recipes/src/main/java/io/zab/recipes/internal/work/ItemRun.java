@@ -65,7 +65,7 @@ final class ItemRun {
     void start() {
         calling = true;
         needsStop = true;
-        client.host().dispatch(() -> {
+        dispatch(() -> {
             boolean valid = hold.isValid();
             boolean started = valid && callStart();
             synchronized (client) {
@@ -77,6 +77,17 @@ final class ItemRun {
                     dispatchStop();
                 }
                 reconcileIfOver();
+            }
+        });
+    }
+
+    private void dispatch(Runnable call) {
+        client.host().dispatch(() -> {
+            worker.callingThreads.add(Thread.currentThread());
+            try {
+                call.run();
+            } finally {
+                worker.callingThreads.remove(Thread.currentThread());
             }
         });
     }
@@ -131,7 +142,7 @@ final class ItemRun {
     private void dispatchStop() {
         calling = true;
         needsStop = false;
-        client.host().dispatch(() -> {
+        dispatch(() -> {
             try {
                 var unused = Objects.requireNonNull(
                                 worker.handler.stop(item), "stop returned null. Return a CompletionStage")

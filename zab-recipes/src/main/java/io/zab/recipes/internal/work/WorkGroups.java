@@ -11,11 +11,15 @@ import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
 import io.zab.recipes.work.Worker;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The work group handles and the workers of one node. */
@@ -40,6 +44,29 @@ public final class WorkGroups implements StateListener {
     public WorkGroup handle(String name, WorkOptions options) {
         Checks.require(Checks.name("name", name));
         return new Handle(name, Objects.requireNonNull(options, "options"));
+    }
+
+    /**
+     * Drains this node's workers, and waits for each until its stop timeout. The caller must not hold the monitor.
+     *
+     * @param limit ends the wait earlier, unless it is null
+     */
+    public void drainAll(@Nullable Duration limit) {
+        List<WorkerClient> all = client.callLocked(() -> List.copyOf(workers.values()));
+        long began = client.scheduler().now();
+        all.forEach(Worker::close);
+        for (WorkerClient worker : all) {
+            long timeout = Math.min(worker.stopTimeout.toNanos(), limit == null ? Long.MAX_VALUE : limit.toNanos());
+            try {
+                if (!worker.callingThreads.contains(Thread.currentThread())) {
+                    worker.drain().get(began + timeout - client.scheduler().now(), TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException e) {
+                // The node has closed or an item has not stopped. The session's end releases what is left.
+            }
+        }
     }
 
     @Override

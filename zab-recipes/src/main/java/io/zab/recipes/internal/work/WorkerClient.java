@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ final class WorkerClient extends Claim implements Worker {
 
     final WorkHandler handler;
     final Duration stopTimeout;
+    /** The threads that are in the handler, and so must not wait for the drain. */
+    final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
+
     private final WorkState work;
     private final String group;
     private final @Nullable String name;

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.config.ConfigCommand;
 import io.zab.recipes.internal.counter.CounterState;
 import io.zab.recipes.internal.job.JobCommand;
 import io.zab.recipes.internal.job.JobState;
+import io.zab.recipes.internal.job.UnlaunchedRuns;
 import io.zab.recipes.internal.latch.LatchState;
 import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
@@ -60,6 +61,7 @@ class ArbitraryCommandsTest {
             Map.entry(7, LatchState.Command.class),
             Map.entry(8, BarrierState.Command.class),
             Map.entry(16, JobCommand.class),
+            Map.entry(48, UnlaunchedRuns.Command.class),
             Map.entry(18, LockExtension.Command.class),
             Map.entry(19, ExtendedCommand.class),
             Map.entry(21, WorkExtension.Command.class)));

@@ -1,0 +1,103 @@
+package io.zab.recipes.sim;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.job.JobCommand;
+import io.zab.recipes.internal.job.JobRow;
+import io.zab.recipes.internal.job.UnlaunchedRuns;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Checks that only {@code catchUp} passes over a planned occurrence, and that the task of each claimed run is called. A
+ * run is excused if its process ends or an operator releases it.
+ */
+final class JobProgress {
+    private static final Codec<JobCommand> JOBS = Codec.records(JobCommand.class);
+    private static final Codec<UnlaunchedRuns.Command> UNLAUNCHED = Codec.records(UnlaunchedRuns.Command.class);
+
+    private record Owed(JobRow.Run run, SimNode node) {}
+
+    private final RecipeRun run;
+    private final long periodMillis;
+    private final int catchUp;
+    private final Map<Long, Owed> owedByToken = new TreeMap<>();
+    private JobRow before;
+
+    JobProgress(RecipeRun run, long periodMillis, int catchUp) {
+        this.run = run;
+        this.periodMillis = periodMillis;
+        this.catchUp = catchUp;
+    }
+
+    void onLaunch(long token) {
+        owedByToken.remove(token);
+    }
+
+    void afterRecord(LogEntry entry, JobRow job) {
+        if (Boolean.TRUE.equals(entry.result())) {
+            JobCommand command = entry.command(LogEntry.JOBS, JOBS);
+            if (command instanceof JobCommand.Revoke revoke) {
+                owedByToken.remove(revoke.token());
+            } else if (command instanceof JobCommand.Start start && start.cause() == JobCommand.Cause.SCHEDULE) {
+                checkPassedOver(start, job);
+            } else if (entry.command(LogEntry.UNLAUNCHED_RUNS, UNLAUNCHED)
+                    instanceof UnlaunchedRuns.Command.Reclaim reclaim) {
+                run.count(Activity.GIVEN_BACK_JOB_RUNS);
+                Owed owed = owedByToken.remove(reclaim.token());
+                if (reclaim.skip() && owed != null) {
+                    checkSkip(owed.run().occurrence(), reclaim.time());
+                }
+            }
+        }
+        if (job.current().token() == entry.zxid()) {
+            onClaim(job.current());
+        }
+        before = job;
+    }
+
+    private void checkPassedOver(JobCommand.Start start, JobRow job) {
+        long planned = before.agenda().next();
+        if (planned < start.occurrence()
+                && before.agenda().schedule().equals(job.agenda().schedule())
+                && before.started().spans().stream().allMatch(span -> span.to() < planned)) {
+            checkSkip(start.occurrence() - periodMillis, start.time());
+        }
+    }
+
+    private void checkSkip(long occurrence, long time) {
+        run.check(
+                time >= occurrence + catchUp * periodMillis,
+                "DueOccurrencesRun",
+                "%d was skipped at %d",
+                occurrence,
+                time);
+    }
+
+    private void onClaim(JobRow.Run claimed) {
+        owedByToken
+                .values()
+                .removeIf(owed -> owed.run().occurrence() == claimed.occurrence()
+                        && owed.run().attempt() < claimed.attempt());
+        long nonce = run.reference()
+                .state()
+                .sessions()
+                .get(claimed.runner().session())
+                .nonce();
+        for (SimNode node : run.openNodes()) {
+            // A session's nonce is its process's random id plus a small count.
+            long count = nonce - node.zab().client().settings().processId();
+            if (node.id() == claimed.peer() && count > 0 && count < 10_000) {
+                owedByToken.put(claimed.token(), new Owed(claimed, node));
+            }
+        }
+    }
+
+    /** Describes a run that was claimed by this zxid and is still owed; null if there is none. */
+    String owedThrough(long zxid) {
+        return owedByToken.values().stream()
+                .filter(owed -> owed.run().token() <= zxid && owed.node().isOpen())
+                .map(owed -> owed + " was claimed but never launched")
+                .findFirst()
+                .orElse(null);
+    }
+}
