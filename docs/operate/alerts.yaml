@@ -43,5 +43,8 @@ groups:
       - alert: ZabCertificateExpiring
         expr: zab_tls_certificate_expiry_seconds - time() < 7 * 86400 or zab_tls_reload_failed == 1
         for: 10m
+      - alert: ZabRecipesMemoryFillingUp
+        expr: max by(zab_cluster) (zab_recipes_memory_used_bytes / zab_recipes_memory_limit_bytes) > 0.8
+        for: 5m
       - alert: ZabDeadLetters
         expr: max by(zab_cluster, name) (zab_queue_depth{state="dead"}) > 0

@@ -96,4 +96,11 @@ public interface MountHost {
 
     /** Like {@link ZabNode#readBarrier(Duration)}, on the given lane. */
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane);
+
+    /**
+     * Stops the node because the library cannot go on, for example because one of its threads has died. The node is then
+     * neither live nor ready, and calls {@link NodeListener#onFatalError}. It neither waits nor throws, and has no effect
+     * on a stopped node. The default does nothing.
+     */
+    default void fail(Throwable cause) {}
 }

@@ -12,6 +12,7 @@ import io.zab.runtime.status.PeerErrors;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RoundRunner;
+import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns transport events into protocol inputs. Runs on the transport's threads and never blocks. */
 final class LinkInputs implements LinkListener {
     private final RoundRunner rounds;
+    private final StopSignal stop;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
     private final VoterCandidates candidates;
@@ -35,6 +37,7 @@ final class LinkInputs implements LinkListener {
 
     LinkInputs(
             RoundRunner rounds,
+            StopSignal stop,
             PeerErrors peerErrors,
             MountEvents mountEvents,
             VoterCandidates candidates,
@@ -48,6 +51,7 @@ final class LinkInputs implements LinkListener {
         this.relay = relay;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
+        this.stop = stop;
         this.peerErrors = peerErrors;
         this.log = log;
     }
@@ -172,5 +176,10 @@ final class LinkInputs implements LinkListener {
     public void idInUse() {
         id.onRefused();
         rounds.deliver(id::stopUnlessFollowing);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        stop.fail("the transport", cause);
     }
 }

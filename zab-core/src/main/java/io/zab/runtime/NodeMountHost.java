@@ -7,8 +7,10 @@ import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.status.StatusBoard;
+import io.zab.runtime.support.StopSignal;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -22,10 +24,14 @@ final class NodeMountHost implements MountHost {
     private final NodeConfig config;
     private final MountGate gate;
     private final StatusBoard board;
+    private final StopSignal stop;
+    private final String label;
 
-    NodeMountHost(int id, Node node, NodeConfig config, MountGate gate, StatusBoard board) {
+    NodeMountHost(MountSpec mount, Node node, NodeConfig config, MountGate gate, StatusBoard board, StopSignal stop) {
         this.board = board;
-        this.id = id;
+        this.stop = stop;
+        this.id = mount.id();
+        this.label = mount.descriptor().label();
         this.node = node;
         this.config = config;
         this.gate = gate;
@@ -111,5 +117,10 @@ final class NodeMountHost implements MountHost {
     @Override
     public CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
         return node.readBarrier(deadline, Objects.requireNonNull(lane, "lane"));
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        stop.fail(label, cause);
     }
 }

@@ -103,7 +103,7 @@ public final class NodeStarter {
         int controlPermits = reserved == 0 ? 0 : MountHost.CONTROL_PERMITS + reserved;
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
-        this.mountEvents = new MountEvents(config.mounts(), log);
+        this.mountEvents = new MountEvents(config.mounts(), stop, log);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
         this.relay = new ChangeRelay(new ChangeObstacles(mounts.candidates(), board.peerErrors()), log);
@@ -167,6 +167,7 @@ public final class NodeStarter {
                         config.addresses(),
                         new LinkInputs(
                                 rounds,
+                                stop,
                                 board.peerErrors(),
                                 mountEvents,
                                 mounts.candidates(),
@@ -320,7 +321,7 @@ public final class NodeStarter {
 
     private void startMounts(Node node) {
         for (MountSpec mount : config.mounts()) {
-            MountHost host = new NodeMountHost(mount.id(), node, config, mounts, board);
+            MountHost host = new NodeMountHost(mount, node, config, mounts, board, stop);
             mount.attach().accept(host);
             mount.listener().onStart(host);
         }

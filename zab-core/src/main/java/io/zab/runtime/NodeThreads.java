@@ -48,6 +48,12 @@ final class NodeThreads {
         this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
         this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(apply, stop));
         this.callback = callbackThread == null ? null : Threads.daemon(nodeLog.threadName("callback"), callbackThread);
+        if (callback != null) {
+            callback.setUncaughtExceptionHandler((thread, failure) -> {
+                stop.fail("the callback thread", failure);
+                callbacks.switchToFallback();
+            });
+        }
         this.callbackThread = callbackThread;
         this.callbacks = callbacks;
         this.snapshots = snapshots;

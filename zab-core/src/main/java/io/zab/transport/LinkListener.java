@@ -103,4 +103,7 @@ public interface LinkListener {
     default boolean confirmsCallers() {
         return false;
     }
+
+    /** Called when the endpoint can no longer keep its links up, for example because its thread has died. */
+    default void failed(Throwable cause) {}
 }

@@ -89,7 +89,7 @@ final class Timeline {
         for (Runnable task = next(); task != null; task = next()) {
             try {
                 task.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 // One peer's bug must not stop the network for all peers.
                 LOG.error("A task of the in-memory network failed", e);
             }

@@ -1,10 +1,12 @@
 package io.zab.micrometer;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
 import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
@@ -93,6 +95,12 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         Meters meters = new Meters(registry, node);
+        meters.gauge("zab.recipes.memory.used", BaseUnits.BYTES, "Size of the recipes' state", recipes::usedBytes);
+        meters.gauge(
+                "zab.recipes.memory.limit",
+                BaseUnits.BYTES,
+                "Size at which the recipes reject new data",
+                () -> Limits.TOTAL_BYTES);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
         bindings.add(meters);

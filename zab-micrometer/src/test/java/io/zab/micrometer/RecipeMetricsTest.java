@@ -9,6 +9,7 @@ import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
+import io.zab.recipes.Limits;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.testkit.cluster.TestCluster;
@@ -123,6 +124,18 @@ class RecipeMetricsTest {
                     .hasMessageContaining("101 recipe names were given, but at most 100");
             assertThatThrownBy(() -> new RecipeMetrics(cluster.node(1), cluster.get(1), List.of("(other)")))
                     .hasMessageContaining("Leave it out");
+        }
+    }
+
+    @Test
+    void memoryGaugesShowTheStateAndItsLimit() throws Exception {
+        try (TestCluster<Coordination> cluster = start(1);
+                RecipeMetrics metrics = new RecipeMetrics(cluster.node(1), cluster.get(1))) {
+            metrics.bindTo(registry);
+            cluster.get(1).config().put("key", new byte[100_000]).get();
+
+            assertThat(registry.get("zab.recipes.memory.used").gauge().value()).isBetween(100_000.0, 102_000.0);
+            assertThat(registry.get("zab.recipes.memory.limit").gauge().value()).isEqualTo((double) Limits.TOTAL_BYTES);
         }
     }
 }

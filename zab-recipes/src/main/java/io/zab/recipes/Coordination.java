@@ -187,6 +187,11 @@ public final class Coordination {
         return engine.overview(Set.copyOf(names)::contains);
     }
 
+    /** Returns how much of {@link Limits#TOTAL_BYTES} is in use, as far as this node knows. It can exceed that limit. */
+    public long usedBytes() {
+        return engine.client().callLocked(engine.client().state()::usedBytes);
+    }
+
     /**
      * Closes this node's consumers and job runners, drains its workers, and waits for each within its own timeout. The
      * timeouts run together. The node keeps running, and new ones may be started. Call it before you close the node, or

@@ -16,6 +16,12 @@ public final class Limits {
     /** The memory budget of all recipes together, in bytes. The configuration change log has its own budget. */
     public static final long TOTAL_BYTES = 256L << 20;
 
+    /**
+     * The memory that locks, semaphores, elections, barriers, jobs and workers can use together even if messages, keys
+     * and other data have filled {@link #TOTAL_BYTES}. It applies once every node runs zab 0.4.0 or later.
+     */
+    public static final long RESERVED_BYTES = 32L << 20;
+
     /** The most conditions and writes in one configuration transaction. */
     public static final int TXN_OPERATIONS = 128;
 

@@ -106,8 +106,16 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
     }
 
     private void publishUntilStopped() {
-        for (Object event = awaitEvent(); event != null; event = awaitEvent()) {
-            publish(event);
+        while (true) {
+            try {
+                Object event = awaitEvent();
+                if (event == null) {
+                    return;
+                }
+                publish(event);
+            } catch (RuntimeException | Error e) {
+                // Not even a log entry could be written. The later events must still be published.
+            }
         }
     }
 
@@ -147,7 +155,7 @@ final class NodeEventPublisher implements NodeListener, SmartLifecycle {
             if (event != null) {
                 publisher.publishEvent(event);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.error("A listener of {} failed", event, e);
         }
     }

@@ -139,6 +139,12 @@ public final class SnapshotWriter {
         bytes = 0;
         takenNanos = System.nanoTime();
         Thread thread = Threads.daemon(log.threadName("snapshot"), () -> write(header, format, view));
+        thread.setUncaughtExceptionHandler((dead, failure) -> {
+            if (dead.equals(writing)) {
+                writing = null;
+                onFailure(header.zxid(), failure);
+            }
+        });
         writing = thread;
         try {
             thread.start();

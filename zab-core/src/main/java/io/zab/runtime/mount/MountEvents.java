@@ -3,6 +3,7 @@ package io.zab.runtime.mount;
 import io.zab.MountListener;
 import io.zab.PeerId;
 import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.StopSignal;
 import io.zab.transport.LinkLoss;
 import java.util.List;
 import java.util.Set;
@@ -12,14 +13,16 @@ import java.util.function.Consumer;
 /** Calls the listeners of a node's mounts, on the thread where the event occurs. */
 public final class MountEvents {
     private final List<MountSpec> mounts;
+    private final StopSignal stop;
     private final NodeLog log;
     /** Peers whose last link was reset, and which have not refused a connection since. */
     private final Set<PeerId> reset = ConcurrentHashMap.newKeySet();
 
     private volatile boolean started;
 
-    public MountEvents(List<MountSpec> mounts, NodeLog log) {
+    public MountEvents(List<MountSpec> mounts, StopSignal stop, NodeLog log) {
         this.mounts = mounts;
+        this.stop = stop;
         this.log = log;
     }
 
@@ -35,6 +38,9 @@ public final class MountEvents {
         for (MountSpec mount : mounts) {
             try {
                 event.accept(mount.listener());
+            } catch (OutOfMemoryError e) {
+                // The mount has missed the event, so it might never take up a leader's duties.
+                stop.fail("the listener of a mount", e);
             } catch (RuntimeException | Error e) {
                 log.warn("the listener of " + mount.descriptor().label() + " threw an exception", e);
             }

@@ -47,7 +47,7 @@ public record MountVersion(int id, String name, int version) {
         return read(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 
-    String label() {
+    public String label() {
         return "mount " + id + " (\"" + name + "\")";
     }
 }

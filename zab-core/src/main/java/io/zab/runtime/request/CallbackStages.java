@@ -49,13 +49,24 @@ public final class CallbackStages extends StageExecutor {
     void watch(ZabFuture<?> future) {
         watched.add(future);
         if (watchedCount.getAndIncrement() == 0) {
-            Threads.daemon(spareThreadName(), this::awaitWatched).start();
+            try {
+                Threads.daemon(spareThreadName(), this::awaitWatched).start();
+            } catch (OutOfMemoryError noThread) {
+                // The executor still completes these futures. At a count of 0, the next one tries a new thread.
+                do {
+                    var unused = watched.remove();
+                } while (watchedCount.decrementAndGet() > 0);
+            }
         }
     }
 
     private void awaitWatched() {
         do {
-            completeOnStall(watched.remove());
+            try {
+                completeOnStall(watched.remove());
+            } catch (OutOfMemoryError e) {
+                // The executor still completes this future, and the others need this thread.
+            }
         } while (watchedCount.decrementAndGet() > 0);
     }
 }

@@ -63,6 +63,15 @@ public final class StopSignal implements FatalErrorHandler {
         stop.compareAndSet(null, preallocatedStop);
     }
 
+    /** Stops the node because one of its components cannot go on. Never throws, even when out of memory. */
+    public void fail(String component, Throwable cause) {
+        try {
+            stop(Reason.INVARIANT_BROKEN, component + " failed: " + cause + ". Restart the node", cause);
+        } catch (RuntimeException | Error e) {
+            onThreadExit();
+        }
+    }
+
     private boolean request(Stop reason) {
         boolean first = stop.compareAndSet(null, reason);
         if (first) {

@@ -87,7 +87,7 @@ final class SpaceReclaimer implements AutoCloseable {
                 channel.truncate(size);
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | Error e) {
             // The file holds no needed data. A failing disk is detected by the log's writes.
             LOG.debug("Could not free the space of a deleted file", e);
         }

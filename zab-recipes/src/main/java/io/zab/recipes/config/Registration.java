@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 public interface Registration extends AutoCloseable {
     /**
      * Returns a future that completes with the revision of the first write. Failed writes are retried every second. The
-     * future fails if the registration or the node is closed first, or if a limit rejects the first write.
+     * future fails if the registration or the node is closed first, or if the value exceeds the node's payload limit.
+     * While the recipes' memory is full, the registration waits.
      */
     CompletableFuture<Long> registered();
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class CallbackPool {
     private static final long CLOSE_POLL_MILLIS = 1;
 
     private final @Nullable Executor executor;
+    private final Consumer<Throwable> onFailure;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     /** The tasks that the application's executor has received and not begun. */
     private final Set<Task> handedOver = ConcurrentHashMap.newKeySet();
@@ -114,6 +116,9 @@ final class CallbackPool {
             current.set(this);
             try {
                 callback.run();
+            } catch (OutOfMemoryError e) {
+                // Each recipe catches what the application throws, so this has cut the recipe's own work short.
+                onFailure.accept(e);
             } catch (Throwable t) {
                 LOG.warn("A recipe callback threw an exception", t);
             } finally {
@@ -122,7 +127,8 @@ final class CallbackPool {
         }
     }
 
-    CallbackPool(@Nullable Executor executor) {
+    CallbackPool(@Nullable Executor executor, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.executor = executor;
     }
 
@@ -143,6 +149,7 @@ final class CallbackPool {
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
         Thread thread = new Thread(body, name);
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((dead, failure) -> onFailure.accept(failure));
         threads.add(thread);
         return thread;
     }

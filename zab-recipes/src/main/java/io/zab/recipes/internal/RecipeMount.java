@@ -83,7 +83,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     public RecipeMount(CoordinationOptions options) {
         this.options = options;
-        this.callbacks = new CallbackPool(options.executor().orElse(null));
+        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail);
         this.engine = new Engine(this);
         this.client = engine.client();
     }
@@ -178,10 +178,14 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     private void forward(CompletableFuture<?> future, Completion completion) {
         var unused = future.whenComplete((result, failure) -> {
-            if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(client)) {
-                runLocked(() -> completion.complete(result, null));
-            } else {
-                post(() -> completion.complete(result, failure));
+            try {
+                if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(client)) {
+                    runLocked(() -> completion.complete(result, null));
+                } else {
+                    post(() -> completion.complete(result, failure));
+                }
+            } catch (Throwable t) {
+                fail(t);
             }
         });
     }
@@ -259,15 +263,20 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
             synchronized (client) {
                 action.run();
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             stopAfter(e);
         }
     }
 
-    /** The client's state is unknown now, so its holds must not stay valid and its session must be suspected. */
+    @Override
+    public void fail(Throwable cause) {
+        host().fail(cause);
+    }
+
+    /** The client's state is unknown now, so its holds must not stay valid. */
     private void stopAfter(Throwable failure) {
-        LOG.error("The recipes of this node failed and have stopped. Restart the node", failure);
-        client.abort("the recipes of this node failed with " + failure);
+        fail(failure);
+        client.close("the recipes of this node failed with " + failure);
     }
 
     private void runTimer() {
@@ -277,7 +286,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
             try {
                 wait = client.poll();
                 callbacks.growIfStalled();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 stopAfter(e);
             }
             // Check again before parking: a lock wait in the calls above may have consumed an unpark().
@@ -318,6 +327,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
         callbacks.name(name + "-callback");
         timer.setName(name);
         timer.setDaemon(true);
+        timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
         timer.start();
     }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 public interface Worker extends AutoCloseable {
     /**
      * Returns a future that completes when the worker has first joined. It fails if the group rejects the worker, for
-     * example with a {@link NameConflictException}, or if the worker or the node ends first.
+     * example with a {@link NameConflictException}, or if the worker or the node ends first. While the recipes' memory
+     * is full, the worker keeps trying.
      */
     CompletableFuture<Void> joined();
 

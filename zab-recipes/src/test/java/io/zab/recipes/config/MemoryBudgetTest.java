@@ -5,23 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.job.TaskStarter;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRun;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkHandler;
+import io.zab.recipes.work.WorkOptions;
+import io.zab.recipes.work.Worker;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The memory budget that the configuration store shares with the queues. */
 class MemoryBudgetTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final ScriptedCluster cluster = new ScriptedCluster();
-    private final ConfigStore store = cluster.zab(1).config();
+    private ScriptedCluster cluster = new ScriptedCluster();
+    private ConfigStore store = cluster.zab(1).config();
     private int keys;
+    private final List<String> started = new ArrayList<>();
 
     private WorkQueue<String> queue(String name) {
         return cluster.zab(1).queue(name, Codec.strings(), QueueOptions.defaults());
@@ -66,7 +79,9 @@ class MemoryBudgetTest {
 
         assertThat(fits(store.txn().put("a", new byte[1000]).delete("absent").commit()))
                 .isFalse();
-        assertThat(fits(store.register("a", new byte[1000]).registered())).isFalse();
+        CompletableFuture<Long> registered = store.register("a", new byte[1000]).registered();
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(registered).isNotDone();
         assertThat(fits(queue("jobs").offer("job"))).isFalse();
         assertThat(cluster.await(store.get("a"))).isEmpty();
         assertThat(cluster.usedBytes()).as("only a session was added").isLessThan(used + 500);
@@ -77,6 +92,7 @@ class MemoryBudgetTest {
         assertThat(cluster.await(store.delete("fill/0"))).isTrue();
 
         assertThat(fits(store.put("a", new byte[Limits.VALUE_BYTES]))).isTrue();
+        assertThat(fits(registered)).isTrue();
     }
 
     @Test
@@ -106,5 +122,96 @@ class MemoryBudgetTest {
 
         assertThat(cluster.usedBytes()).isZero();
         assertThat(cluster.zab(2).client().state().usedBytes()).isZero();
+    }
+
+    private void fillBesideAnItem(int version) {
+        cluster = ScriptedCluster.atVersion(version);
+        store = cluster.zab(1).config();
+        cluster.advance(Duration.ofSeconds(1));
+        cluster.await(cluster.zab(1).workGroup("shards", WorkOptions.defaults()).put("shard", 1));
+        fill();
+    }
+
+    private Worker join() {
+        return cluster.zab(1).workGroup("shards", WorkOptions.defaults()).join("pod", 1, new WorkHandler() {
+            @Override
+            public void start(String item, Hold hold) {
+                started.add(item);
+            }
+
+            @Override
+            public CompletionStage<?> stop(String item) {
+                return CompletableFuture.completedFuture(null);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> runJob() {
+        cluster.node(2).connected = true; // Jobs need the clocks of a quorum.
+        CompletableFuture<Boolean> ran = new CompletableFuture<>();
+        cluster.zab(1)
+                .job("report", Schedule.every(Duration.ofSeconds(1)), JobOptions.defaults())
+                .launchWith(new TaskStarter() {
+                    @Override
+                    public void launch(JobRun run, Consumer<Throwable> onEnd) {
+                        ran.complete(true);
+                    }
+
+                    @Override
+                    public void interrupt() {}
+                });
+        return ran;
+    }
+
+    @Test
+    void locksJobsAndWorkersRunWhileTheStoreIsFull() throws Exception {
+        fillBesideAnItem(3);
+
+        assertThat(fits(cluster.zab(1).lock("lock").acquire())).isTrue();
+        assertThat(fits(cluster.zab(1)
+                        .election("chief")
+                        .withPayload("x".repeat(1000))
+                        .campaign()))
+                .isTrue();
+        assertThat(fits(join().joined())).isTrue();
+        assertThat(fits(queue("jobs").offer("job"))).isFalse();
+        CompletableFuture<Boolean> ran = runJob();
+        cluster.advance(Duration.ofSeconds(20));
+
+        assertThat(started).containsExactly("shard");
+        assertThat(ran).isDone();
+    }
+
+    @Test
+    void reserveIsBounded() {
+        fillBesideAnItem(3);
+
+        long admitted = 0;
+        while (admitted <= Limits.RESERVED_BYTES
+                && fits(cluster.zab(1)
+                        .election("e" + admitted)
+                        .withPayload("x".repeat(Limits.VALUE_BYTES))
+                        .campaign())) {
+            admitted += Limits.VALUE_BYTES;
+        }
+
+        assertThat(admitted).isEqualTo(Limits.RESERVED_BYTES - Limits.VALUE_BYTES);
+    }
+
+    @Test
+    void beforeTheUpgradeWorkersAndJobsWaitForMemory() {
+        fillBesideAnItem(2);
+        Worker worker = join();
+        CompletableFuture<Boolean> ran = runJob();
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(fits(cluster.zab(1).lock("lock").acquire())).isFalse();
+        assertThat(worker.joined()).isNotDone();
+        assertThat(ran).isNotDone();
+
+        cluster.await(store.delete("fill/0"));
+        cluster.advance(Duration.ofSeconds(20));
+
+        assertThat(started).containsExactly("shard");
+        assertThat(ran).isDone();
     }
 }

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The link between the recipes and their node, in states that a healthy cluster reaches only rarely. */
 @Timeout(120)
@@ -132,7 +134,7 @@ class RecipeMountTest {
 
     @Test
     @Tag("long")
-    void holdOfANodeWhoseRecipesFailedIsFreedWhileTheNodeRuns() throws Exception {
+    void holdOfANodeWhoseRecipesFailedIsFreed() throws Exception {
         try (TestCluster<Engine> cluster = TestCluster.start(3, builder -> {
             RecipeMount own = new RecipeMount(CoordinationOptions.defaults());
             builder.mount(own.mount());
@@ -155,6 +157,34 @@ class RecipeMountTest {
                             .exceptionally(sessionLost -> Optional.empty())
                             .get()
                             .isPresent());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeIsNeitherLiveNorReadyAfterAThreadOfTheRecipesFails(boolean onTimer) throws Exception {
+        try (TestCluster<Engine> cluster = TestCluster.start(1, builder -> {
+            builder.mount(recipes.mount());
+            return recipes.engine();
+        })) {
+            ZabNode node = cluster.node(1);
+            Hold hold = cluster.get(1).lock("a").acquireBlocking();
+            RecipeClient client = cluster.get(1).client();
+            Error error = new OutOfMemoryError("expected by the test");
+            Runnable failing = () -> {
+                throw error;
+            };
+
+            if (onTimer) {
+                client.runLocked(() -> client.scheduler().after(0, failing));
+            } else {
+                recipes.dispatch(failing);
+            }
+
+            hold.lost().get();
+            cluster.await(() -> !node.health().live().ok());
+            assertThat(node.health().ready().ok()).isFalse();
+            assertThat(node.status().failure()).hasCause(error).hasMessageContaining("recipes");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.zab.server.access;
 
 import io.zab.server.http.Gate;
+import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,15 +53,7 @@ public final class ApiSecurity implements Gate, AutoCloseable {
     }
 
     private void repeat(Runnable reload) {
-        Runnable logged = () -> {
-            try {
-                reload.run();
-            } catch (RuntimeException e) {
-                // An exception would cancel the periodic task, and no token could be revoked any more.
-                LOG.warn("could not reload a file of the HTTP API", e);
-            }
-        };
-        var unused = reloader.scheduleWithFixedDelay(logged, RELOAD_MILLIS, RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.repeat(reloader, RELOAD_MILLIS, reload, LOG, "could not reload a file of the HTTP API");
     }
 
     /** Returns the source of the context for new connections, or null without HTTPS. */

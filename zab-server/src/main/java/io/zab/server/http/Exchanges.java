@@ -58,8 +58,12 @@ final class Exchanges {
     void serve(Routes served, Gate guard) {
         gate = guard;
         routes = served;
-        var unused = timer.scheduleWithFixedDelay(
-                () -> inFlight.forEach(Exchange::abortIfOverdue), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.repeat(
+                timer,
+                SWEEP_MILLIS,
+                () -> inFlight.forEach(Exchange::abortIfOverdue),
+                LOG,
+                "could not end an overdue request");
     }
 
     void begin(

@@ -4,6 +4,7 @@ import io.zab.MetricsListener;
 import io.zab.NodeStatus;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
+import io.zab.server.http.Periodic;
 import io.zab.server.http.Routes;
 import io.zab.server.page.PageState.Lag;
 import io.zab.zookeeper.ZkServer;
@@ -11,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The read-only page of one node. It uses only local state, so it also works without a quorum. Thread-safe. */
 public final class NodePage implements AutoCloseable {
@@ -56,7 +57,8 @@ public final class NodePage implements AutoCloseable {
         this.zookeeper = zookeeper;
         this.zab = zab;
         node.addMetricsListener(latencies);
-        var unused = sampler.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
+        Periodic.repeat(
+                sampler, 1_000, this::sample, LoggerFactory.getLogger(NodePage.class), "could not sample the node");
     }
 
     /** Returns the routes of the page, its assets and its data. */

@@ -6,6 +6,7 @@ import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
+import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,17 +70,7 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
                         (request, threads) -> serve(route, request, threads)))
                 .toList();
         List<Runnable> sweeps = List.of(locks::sweep, queues::sweep, work::sweep, ownership::sample);
-        var unused = timer.scheduleWithFixedDelay(
-                () -> sweeps.forEach(RecipeRoutes::runLogged), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** An exception would cancel the periodic task, and no handle would expire again. */
-    private static void runLogged(Runnable sweep) {
-        try {
-            sweep.run();
-        } catch (RuntimeException e) {
-            LOG.warn("could not expire a handle", e);
-        }
+        sweeps.forEach(sweep -> Periodic.repeat(timer, SWEEP_MILLIS, sweep, LOG, "could not expire a handle"));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.zab.server.zookeeper;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.server.http.Periodic;
 import io.zab.server.kv.KvStore;
 import io.zab.server.node.NodeRuntime;
 import io.zab.transport.netty.SecurityStatus;
@@ -15,7 +16,6 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,7 +109,7 @@ public final class ZookeeperNode implements AutoCloseable {
                 ensemble.observer() ? builder.observer() : builder.dynamicMembership(), ensemble.standalone());
         ZookeeperNode started = new ZookeeperNode(runtime, node, server);
         if (config.tls != null) {
-            var unused = started.background.scheduleWithFixedDelay(config.tls::reload, 1, 1, TimeUnit.SECONDS);
+            Periodic.repeat(started.background, 1_000, config.tls::reload, LOG, "could not reload the TLS keys");
         }
         if (tree == null) {
             started.imported.complete(null);
@@ -141,7 +141,7 @@ public final class ZookeeperNode implements AutoCloseable {
                     "The import has finished, but cannot be recorded: " + e
                             + ". Make dataDir writable, and start with --import again",
                     e));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             imported.completeExceptionally(e);
         }
     }

@@ -46,9 +46,9 @@ final class EndpointTls {
         this.reloader = new KeyReloader(tls, hello, reloadMillis, this::closeUntrusted);
     }
 
-    void start() {
-        worker.start();
-        reloader.start();
+    void start(Thread.UncaughtExceptionHandler onDeath) {
+        worker.start(onDeath);
+        reloader.start(onDeath);
         if (allowPlaintext) {
             LOG.warn(
                     "Peer {}: accepting plaintext connections, so any client that reaches the port can act as a peer."

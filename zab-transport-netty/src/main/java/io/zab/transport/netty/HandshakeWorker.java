@@ -17,8 +17,9 @@ final class HandshakeWorker {
     private final Thread thread = new Thread(this::run, "zab-network-handshakes");
     private volatile boolean closed;
 
-    void start() {
+    void start(Thread.UncaughtExceptionHandler onDeath) {
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(onDeath);
         thread.start();
     }
 

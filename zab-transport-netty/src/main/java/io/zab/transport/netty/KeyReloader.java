@@ -69,7 +69,7 @@ final class KeyReloader {
         expiryWarnings = new ExpiryWarnings(current.firstToExpire);
     }
 
-    void start() {
+    void start(Thread.UncaughtExceptionHandler onDeath) {
         LOG.info(
                 "Peer {}: using TLS 1.3 with {}, valid until {}",
                 self,
@@ -77,6 +77,7 @@ final class KeyReloader {
                 expiry());
         warnOfExpiry();
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(onDeath);
         thread.start();
     }
 
@@ -104,21 +105,19 @@ final class KeyReloader {
     }
 
     private void run() {
-        try {
-            while (!closed) {
+        while (!closed) {
+            try {
                 Thread.sleep(intervalMillis);
-                try {
-                    reload();
-                } catch (KeyException e) {
-                    onFailure(String.valueOf(e.getMessage()));
-                } catch (RuntimeException | Error e) {
-                    // The thread must survive, or the certificate in use would expire without a warning.
-                    onFailure(tls.source().name() + " could not be loaded: " + e);
-                }
-                warnOfExpiry();
+                reload();
+            } catch (InterruptedException e) {
+                continue; // Only close() ends this thread, not an interrupt that a supplier has left behind.
+            } catch (KeyException e) {
+                onFailure(String.valueOf(e.getMessage()));
+            } catch (Throwable e) {
+                // The thread must survive, or the certificate in use would expire without a warning.
+                onFailure(tls.source().name() + " could not be loaded: " + e);
             }
-        } catch (InterruptedException e) {
-            LOG.trace("Peer {}: no longer checking for new keys", self);
+            warnOfExpiry();
         }
     }
 

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.message.Message;
@@ -76,6 +77,7 @@ final class NettyEndpoint implements Endpoint {
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closeFinished = new CountDownLatch(1);
+    private final Runnable onLoopEnd = this::onLoopEnd;
 
     // Confined to the event loop.
     private final Set<Channel> channels = new HashSet<>();
@@ -113,8 +115,11 @@ final class NettyEndpoint implements Endpoint {
 
     /** Starts listening, unless {@code bind} is null, and then connects to all other peers. */
     void start(@Nullable PeerAddress bind) {
+        if (loop instanceof SingleThreadEventExecutor thread) {
+            thread.addShutdownHook(onLoopEnd);
+        }
         if (tls != null) {
-            tls.start();
+            tls.start((thread, failure) -> listener.failed(failure));
         }
         if (bind != null) {
             listen(bind);
@@ -293,15 +298,33 @@ final class NettyEndpoint implements Endpoint {
     }
 
     Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return loop.schedule(task, delay, unit);
+        return loop.schedule(() -> runGuarded(task), delay, unit);
     }
 
     /** Runs {@code task} on the event loop, unless the loop has stopped. */
     void execute(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
             LOG.trace("Peer {}: dropping a task because the event loop has stopped", self, e);
+        }
+    }
+
+    /** Netty would hide a timer's failure in its future. An error can strike before the next attempt is scheduled. */
+    private void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("Peer {}: a network task failed", self, e);
+        } catch (Error e) {
+            listener.failed(e);
+        }
+    }
+
+    /** Netty ends a loop after an error outside its tasks and handlers. */
+    private void onLoopEnd() {
+        if (!closing.get()) {
+            listener.failed(new IllegalStateException("the network thread has ended"));
         }
     }
 
@@ -432,6 +455,9 @@ final class NettyEndpoint implements Endpoint {
             return;
         }
         closed = true;
+        if (loop instanceof SingleThreadEventExecutor thread) {
+            thread.removeShutdownHook(onLoopEnd);
+        }
         addressBook.close();
         addressHints.close();
         if (server != null) {

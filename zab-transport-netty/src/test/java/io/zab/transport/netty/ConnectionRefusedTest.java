@@ -78,7 +78,7 @@ class ConnectionRefusedTest {
                 .isFalse();
     }
 
-    static final class Refusals implements LinkListener {
+    static class Refusals implements LinkListener {
         final Set<PeerId> refused = ConcurrentHashMap.newKeySet();
         final CountDownLatch closedRefused = new CountDownLatch(1);
         final CountDownLatch silentUnreachable = new CountDownLatch(1);

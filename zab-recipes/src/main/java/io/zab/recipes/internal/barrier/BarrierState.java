@@ -41,6 +41,7 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
 
     public BarrierState(ReplicatedState state) {
         super(state, 8, Codec.records(Command.class));
+        state.reserveFor(arrivals);
     }
 
     long generationOf(ClaimId claim) {

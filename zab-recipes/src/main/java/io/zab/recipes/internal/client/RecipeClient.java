@@ -134,16 +134,6 @@ public final class RecipeClient {
         }
     }
 
-    /**
-     * Like {@link #close}, while the node keeps running. The leader sees no failure then, so this suspects the session.
-     */
-    public synchronized void abort(String because) {
-        if (closedBecause == null) {
-            session.suspectOwn();
-            close(because);
-        }
-    }
-
     /** Returns whether an election task, a job or a work item is still running. */
     public synchronized boolean hasManagedTasks() {
         return managedTasks > 0;
@@ -169,6 +159,9 @@ public final class RecipeClient {
             synchronized (this) {
                 return action.get();
             }
+        } catch (OutOfMemoryError e) {
+            host.fail(e); // The action may be half done.
+            throw e;
         } finally {
             callers.unlock();
         }

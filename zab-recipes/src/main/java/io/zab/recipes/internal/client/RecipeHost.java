@@ -85,6 +85,11 @@ public interface RecipeHost {
     /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
     void wakeUp();
 
+    /** Stops the node, because a failure has left the recipes' work half done. Any thread. */
+    default void fail(Throwable cause) {
+        throw new IllegalStateException("The recipes failed", cause);
+    }
+
     /** See {@link MountHost#isStandalone}. */
     default boolean isStandalone() {
         return false;

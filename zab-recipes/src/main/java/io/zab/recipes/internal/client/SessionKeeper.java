@@ -217,13 +217,6 @@ public final class SessionKeeper {
         }
     }
 
-    /** Starts the expiry of this peer's sessions. */
-    void suspectOwn() {
-        int self = client.settings().self().value();
-        byte[] suspect = client.state().sessions().encode(new Sessions.Command.Suspect(self));
-        client.host().propose(suspect, MountHost.Lane.CONTROL, RecipeHost.NEVER, (result, failure) -> {});
-    }
-
     void stop() {
         if (current != null) {
             stoppedSession = current.id;

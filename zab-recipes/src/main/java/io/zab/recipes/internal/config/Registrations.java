@@ -3,7 +3,6 @@ package io.zab.recipes.internal.config;
 import io.zab.NodeClosedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionTask;
@@ -117,8 +116,7 @@ final class Registrations implements StateListener {
 
         private void retry(Throwable failure) {
             writing = false;
-            if (!isWritten()
-                    && (failure instanceof LimitExceededException || failure instanceof PayloadTooLargeException)) {
+            if (!isWritten() && failure instanceof PayloadTooLargeException) {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
             } else if (!client.isClosed()) {

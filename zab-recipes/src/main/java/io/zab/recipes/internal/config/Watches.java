@@ -218,7 +218,7 @@ final class Watches implements StateListener {
             }
             try {
                 callback.run();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn(
                         "The watcher of prefix {} threw an exception at revision {}; the watch continues",
                         Checks.quote(prefix),

@@ -54,6 +54,8 @@ public final class JobState extends RecipeState<JobCommand> {
 
     public JobState(ReplicatedState state) {
         super(state, 16, Codec.records(JobCommand.class));
+        state.reserveFor(jobs);
+        state.reserveFor(runners);
         unlaunched = new UnlaunchedRuns(state, this);
     }
 
@@ -197,7 +199,7 @@ public final class JobState extends RecipeState<JobCommand> {
                 state.checkNewClaim(join.runner()),
                 Checks.name("name", name),
                 Checks.name("schedule's description", join.schedule()),
-                state.checkMemory(moreBytes));
+                state.checkReserve(moreBytes));
         if (refusal != null) {
             return refusal;
         }
@@ -351,7 +353,7 @@ public final class JobState extends RecipeState<JobCommand> {
         if (job == null) {
             job = JobRow.NEW;
             Refusal refusal = action == JobCommand.Action.PAUSE
-                    ? Checks.first(Checks.name("name", name), state.checkMemory(charge(name, job)))
+                    ? Checks.first(Checks.name("name", name), state.checkReserve(charge(name, job)))
                     : unknown(name);
             if (refusal != null) {
                 return refusal;

@@ -70,6 +70,7 @@ public final class Candidates implements StateListener {
             this.thread = new Thread(
                     this::campaign, "zab-recipes-" + client.settings().self() + "-" + label);
             thread.setDaemon(true);
+            thread.setUncaughtExceptionHandler((dead, failure) -> client.host().fail(failure));
         }
 
         private boolean isClosed() {

@@ -41,6 +41,7 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
 
     LockExtension(ReplicatedState state, LockState locks) {
         super(state, 18, Codec.records(Command.class));
+        state.reserveFor(payloads);
         this.locks = locks;
     }
 
@@ -90,7 +91,7 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
     private Object campaign(Command.Campaign campaign) {
         Refusal refusal = Checks.first(
                 Checks.value(campaign.payload()),
-                state.checkMemory(charge(campaign.payload()) + 2 * Table.charge(campaign.name())));
+                state.checkReserve(charge(campaign.payload()) + 2 * Table.charge(campaign.name())));
         if (refusal != null) {
             return refusal;
         }

@@ -65,6 +65,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
 
     public LockState(ReplicatedState state) {
         super(state, 2, Codec.records(Acquire.class));
+        state.reserveFor(requests);
         extension = new LockExtension(state, this);
     }
 

@@ -34,6 +34,7 @@ public final class ReplicatedState {
 
     private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
     private final List<Table<?, ?>> charged = new ArrayList<>();
+    private final List<Table<?, ?>> reserved = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
@@ -159,8 +160,12 @@ public final class ReplicatedState {
     }
 
     public long usedBytes() {
+        return bytesOf(charged);
+    }
+
+    private static long bytesOf(List<Table<?, ?>> tables) {
         long bytes = 0;
-        for (Table<?, ?> table : charged) {
+        for (Table<?, ?> table : tables) {
             bytes += table.bytes();
         }
         return bytes;
@@ -178,6 +183,20 @@ public final class ReplicatedState {
                                 + Limits.TOTAL_BYTES + ". Consume messages or delete keys, then try again");
     }
 
+    /** Counts a table against {@link Limits#RESERVED_BYTES} too. Its new rows must pass {@link #checkReserve}. */
+    public void reserveFor(Table<?, ?> table) {
+        reserved.add(table);
+    }
+
+    /**
+     * Like {@link #checkMemory}, but also admits what fits into the reserve. The reserve is counted apart, because the
+     * retry timers and deliveries of a full queue can exceed the budget by more than any fixed margin.
+     */
+    public @Nullable Refusal checkReserve(long moreBytes) {
+        boolean fits = version >= 3 && bytesOf(reserved) + moreBytes <= Limits.RESERVED_BYTES;
+        return fits ? null : checkMemory(moreBytes);
+    }
+
     // ---- Claims
 
     /** Checks that the proposer may add this claim on this name. */
@@ -188,9 +207,10 @@ public final class ReplicatedState {
     /** @param needsMemory false if the claim may exceed the memory budget, because it serves to free memory */
     public @Nullable Refusal checkClaim(ClaimId claim, Kind kind, String name, boolean needsMemory) {
         Refusal refusal = checkNewClaim(claim);
+        long bytes = needsMemory ? 2 * Table.charge(name) : 0;
         return refusal != null
                 ? refusal
-                : Checks.first(checkName(kind, name), checkMemory(needsMemory ? 2 * Table.charge(name) : 0));
+                : Checks.first(checkName(kind, name), kind == Kind.QUEUE ? checkMemory(bytes) : checkReserve(bytes));
     }
 
     /** Checks that the proposer may add this claim, whatever it is for. */

@@ -58,6 +58,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
 
     public WorkState(ReplicatedState state) {
         super(state, 5, Codec.records(WorkCommand.class));
+        state.reserveFor(workers);
         names = new WorkExtension(state, this);
     }
 

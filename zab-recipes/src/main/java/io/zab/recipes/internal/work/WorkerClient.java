@@ -45,6 +45,7 @@ final class WorkerClient extends Claim implements Worker {
      */
     private static final long REJOIN_AFTER_CONFLICT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long REJOIN_WHILE_FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPORT_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A load is reported when it differs from the last report by at least a fifth. */
     private static final int REPORT_CHANGE_DIVISOR = 5;
@@ -168,9 +169,8 @@ final class WorkerClient extends Claim implements Worker {
     protected void fail(Throwable failure) {
         member = false;
         boolean rejected = !everJoined
-                && (failure instanceof NameConflictException
-                        || failure instanceof LimitExceededException
-                        || failure instanceof PayloadTooLargeException);
+                && (failure instanceof NameConflictException || failure instanceof PayloadTooLargeException);
+
         if (rejected || (failure instanceof NotAppliedException && !client.isClosed())) {
             LOG.warn("Cannot join {}{}: {}", label(), rejected ? "" : " yet", failure.getMessage());
         }
@@ -190,6 +190,8 @@ final class WorkerClient extends Claim implements Worker {
     private static long rejoinDelay(Throwable failure) {
         if (failure instanceof SessionLostException) {
             return 0;
+        } else if (failure instanceof LimitExceededException) {
+            return REJOIN_WHILE_FULL_NANOS;
         }
         return failure instanceof NameConflictException ? REJOIN_AFTER_CONFLICT_NANOS : REJOIN_NANOS;
     }

@@ -36,6 +36,7 @@ public final class Importer {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
     private volatile @Nullable ZabException failure;
+    private volatile boolean imported;
     private volatile String waitingFor = "the import is running";
 
     /** Throws {@link StartException} if the node cannot propose the file's largest block. */
@@ -71,6 +72,10 @@ public final class Importer {
         ZabException failed = failure;
         if (failed != null) {
             throw new ZabException(String.valueOf(failed.getMessage()), failed.getCause());
+        } else if (!imported) {
+            throw new ZabException(
+                    "Cannot import " + file.path()
+                            + ": its thread failed, and the node has stopped. The import continues at the next start with this file");
         }
     }
 
@@ -79,12 +84,15 @@ public final class Importer {
             importFile();
             LOG.info("The ZooKeeper tree holds the import of {}, which has {} nodes", file.path(), file.nodes());
             onImported.run();
+            imported = true;
         } catch (InterruptedException | ClosedByInterruptException e) {
             failure = new ZabException("The import of " + file.path()
                     + " was interrupted because the node stopped. It continues at the next start with this file");
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | ZabException | IllegalArgumentException e) {
             failure = new ZabException("Cannot import " + file.path() + ": " + e.getMessage(), e);
             LOG.error("Cannot import {}: {}. This node admits no ZooKeeper client", file.path(), e.getMessage());
+        } catch (Throwable t) {
+            host.fail(t);
         } finally {
             ended.countDown();
         }

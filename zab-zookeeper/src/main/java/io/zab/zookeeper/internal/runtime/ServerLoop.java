@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.zab.MountHost;
 import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.internal.connection.FourLetterHandler;
@@ -27,6 +28,7 @@ final class ServerLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final long WAIT_SECONDS = 5;
 
+    private final MountHost node;
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final Inbox inbox = new Inbox(() -> execute(this::drain));
@@ -37,15 +39,22 @@ final class ServerLoop {
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
     ServerLoop(MountHost node, ServerSettings settings, String threadName, FourLetterHandler words) {
+        this.node = node;
         this.frontend = new Frontend(new NodeHost(node, inbox, this::onCapacity), settings, words);
         this.group = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
         this.loop = group.next();
+        // Netty ends a loop after an error outside its tasks and handlers.
+        ((SingleThreadEventExecutor) loop).addShutdownHook(() -> {
+            if (!stopped) {
+                node.fail(new IllegalStateException("the ZooKeeper server's thread has ended"));
+            }
+        });
         long tick = settings.timing().tick();
-        var unused = loop.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        var unused = loop.scheduleWithFixedDelay(essential(this::tick), tick, tick, TimeUnit.NANOSECONDS);
         long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), settings.timing().reap());
         if (reap < tick) {
             var unusedReaps = loop.scheduleWithFixedDelay(
-                    () -> guarded(frontend.leader()::reap), reap, reap, TimeUnit.NANOSECONDS);
+                    essential(() -> guarded(frontend.leader()::reap)), reap, reap, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -110,7 +119,7 @@ final class ServerLoop {
             if (frontend.flush() && !resumeQueued) {
                 resumeQueued = true;
                 // A scheduled task runs after the loop has polled the other sockets.
-                var unused = loop.schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+                var unused = loop.schedule(essential(this::resume), 0, TimeUnit.NANOSECONDS);
             }
         });
     }
@@ -141,11 +150,24 @@ final class ServerLoop {
         LOG.error("The ZooKeeper server failed, and closed its connections. Their sessions stay open", failure);
     }
 
+    /** Stops the node if the task fails, because nothing would schedule it again. */
+    private Runnable essential(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (Throwable t) {
+                node.fail(t);
+            }
+        };
+    }
+
     private void execute(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(essential(task));
         } catch (RejectedExecutionException e) {
             LOG.debug("The ZooKeeper server has stopped, and drops a task");
+        } catch (OutOfMemoryError e) {
+            node.fail(e);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
+import io.zab.MountHost;
 import io.zab.StartException;
 import io.zab.ZabException;
 import io.zab.ZabNode;
@@ -18,6 +19,7 @@ import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkServerBuilder;
 import io.zab.zookeeper.ZkTreeWriter;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -256,6 +259,26 @@ class ImportTest {
         assertThatThrownBy(builder::start)
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("a payloadBytesMax of at least");
+    }
+
+    @Test
+    void importThatDiesOfAnErrorFailsAndStopsTheNode() throws Exception {
+        Error error = new OutOfMemoryError("expected by the test");
+        CompletableFuture<Object> reported = new CompletableFuture<>();
+        MountHost host = (MountHost) Proxy.newProxyInstance(
+                MountHost.class.getClassLoader(),
+                new Class<?>[] {MountHost.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "payloadBytesMax" -> Integer.MAX_VALUE;
+                    case "fail" -> reported.complete(arguments[0]);
+                    default -> throw error;
+                });
+        Importer importer = new Importer(TreeFile.verify(file), host, () -> null, "import");
+
+        importer.start(() -> {});
+
+        assertThatThrownBy(() -> importer.await(DEADLINE)).isInstanceOf(ZabException.class);
+        assertThat(reported).isCompletedWithValue(error);
     }
 
     private void assertRefusedAsNotEmpty(ZkServer running, Path tree) throws Exception {
