@@ -51,14 +51,33 @@ import java.util.function.Consumer;
  * <p>The recipes' methods are those of {@link Coordination}. Each way to start has a variant that passes the node's
  * builder to a function just before the start, to add mounts, a state machine or a listener. A start that fails throws
  * {@link StartException} and leaves nothing running.
+ *
+ * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain #finishBackgroundWork() finishes
+ * its background work}. It stays open, because the application's own shutdown hooks may use it. Call {@link #close()} in
+ * such a hook to also free its holds at once and transfer its leadership.
  */
 public final class Zab implements AutoCloseable {
     private final ManagedNode managed;
     private final Coordination recipes;
+    private final Thread shutdownHook;
 
     private Zab(ManagedNode managed) {
         this.managed = managed;
         this.recipes = managed.coordination();
+        this.shutdownHook = new Thread(recipes::finishBackgroundWork, "zab-shutdown");
+    }
+
+    private Zab finishingOnShutdown() {
+        changeHooks(runtime -> runtime.addShutdownHook(shutdownHook));
+        return this;
+    }
+
+    private static void changeHooks(Consumer<Runtime> change) {
+        try {
+            change.accept(Runtime.getRuntime());
+        } catch (IllegalStateException e) {
+            // The JVM is already shutting down, so its hooks are fixed.
+        }
     }
 
     /**
@@ -89,7 +108,7 @@ public final class Zab implements AutoCloseable {
     private static Zab standalone(ZabNodeBuilder builder, Consumer<ZabNodeBuilder> setup) {
         Coordination recipes = Coordination.create();
         setup.accept(builder.mount(recipes.mount()));
-        return of(Standalone.start(builder), recipes);
+        return of(Standalone.start(builder), recipes).finishingOnShutdown();
     }
 
     /**
@@ -131,7 +150,8 @@ public final class Zab implements AutoCloseable {
     static Zab launch(Map<String, String> source, Consumer<ZabNodeBuilder> setup) {
         Values values = new Values(Launcher.ZAB).read(source);
         return new Zab(new NodeSettings(values, ZabNode.builder(), new TransportSettings(NettyTransport.builder()))
-                .start(setup));
+                        .start(setup))
+                .finishingOnShutdown();
     }
 
     /**
@@ -260,6 +280,7 @@ public final class Zab implements AutoCloseable {
         try {
             recipes.finishBackgroundWork();
         } finally {
+            changeHooks(runtime -> runtime.removeShutdownHook(shutdownHook));
             managed.close();
         }
     }

@@ -24,7 +24,7 @@ public class FirstService {
             zab.job("report", Schedule.every(Duration.ofSeconds(1)))
                     .run(run -> mails.offer("report of " + run.scheduledTime()).get());
 
-            System.in.read(); // until you press Enter
+            System.in.read(); // On Enter, Ctrl-C or SIGTERM, running work finishes first.
         }
     }
 }

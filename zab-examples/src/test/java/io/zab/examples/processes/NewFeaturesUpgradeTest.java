@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses features of the recipes' second version beside a voter and an observer that are processes of 0.2.0. */
+/** Uses features of the recipes' later versions beside a voter and an observer that are processes of older releases. */
 @Tag("long")
 @Timeout(600)
 class NewFeaturesUpgradeTest {
@@ -57,8 +58,8 @@ class NewFeaturesUpgradeTest {
     @Test
     void oldNodesHoldNewFeaturesBackAndKeepServingUntilTheyAreUpgraded() throws Exception {
         ports = FreePorts.find(4);
-        ChildJvm voter = startOld(2, "--dynamic", ports.get(2));
-        ChildJvm observer = startOld(9, "--observer", ports.get(3));
+        ChildJvm voter = startOld("0.2.0", 2, "--dynamic", ports.get(2));
+        ChildJvm observer = startOld("0.2.0", 9, "--observer", ports.get(3));
         Coordination zab = startNew(1);
         awaitWrite(ports.get(3));
         CountDownLatch ran = new CountDownLatch(1);
@@ -81,16 +82,41 @@ class NewFeaturesUpgradeTest {
                 .hasMessageContaining("0 voters");
     }
 
+    @Test
+    void jobsRunBesideNodesOfVersion2AndVersion3FollowsTheLastUpgrade() throws Exception {
+        ports = FreePorts.find(4);
+        ChildJvm voter = startOld("0.3.0", 2, "--dynamic", ports.get(2));
+        ChildJvm observer = startOld("0.3.0", 9, "--observer", ports.get(3));
+        Coordination zab = startNew(1);
+        awaitWrite(ports.get(3));
+        Semaphore runs = new Semaphore(0);
+        zab.job("report", Schedule.fixedDelay(Duration.ofMillis(200))).run(run -> runs.release());
+        runs.acquire();
+
+        voter.stop();
+        startNew(2);
+        runs.drainPermits();
+        runs.acquire(30); // The new leader asks for version 3 meanwhile.
+        awaitWrite(ports.get(3));
+        assertThat(zab.mount().activeVersion()).isEqualTo(2);
+
+        observer.stop();
+        startNew(9);
+        while (zab.mount().activeVersion() < 3) {
+            runs.acquire();
+        }
+    }
+
     private String peers() {
         return "1=127.0.0.1:" + ports.get(0) + ",2=127.0.0.1:" + ports.get(1);
     }
 
-    private ChildJvm startOld(int id, String role, int http) throws Exception {
+    private ChildJvm startOld(String release, int id, String role, int http) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("node", role, "--id", "" + id, "--cluster", peers()));
         arguments.addAll(
                 List.of("--data", directory.resolve("" + id).toString(), "--http", "" + http, "--until-stdin-closes"));
         ChildJvm node = new ChildJvm(
-                BaselineRelease.exampleJar("0.2.0").toString(),
+                BaselineRelease.exampleJar(release).toString(),
                 "io.zab.examples.Main",
                 arguments,
                 directory.resolve(id + ".log"),

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class StuckHolderTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final ScriptedCluster cluster = new ScriptedCluster();
+    private ScriptedCluster cluster = new ScriptedCluster();
 
     private FencedLock lock(int node) {
         return cluster.zab(node).lock("billing");
@@ -169,6 +169,7 @@ class StuckHolderTest {
 
     @Test
     void holdIsLostAtItsMaximumTimeWithoutVersion2() throws IOException {
+        cluster = ScriptedCluster.atVersion(1);
         Hold stuck =
                 cluster.await(lock(2).withMaxHoldTime(Duration.ofSeconds(20)).acquire());
         CompletableFuture<Boolean> overlap = overlapWith(stuck);

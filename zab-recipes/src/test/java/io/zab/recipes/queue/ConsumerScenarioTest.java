@@ -24,7 +24,7 @@ class ConsumerScenarioTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final QueueStats EMPTY = new QueueStats(0, 0, 0, 0, 0);
 
-    private final ScriptedCluster cluster = new ScriptedCluster();
+    private ScriptedCluster cluster = new ScriptedCluster();
     private final Deque<Runnable> handlers = new ArrayDeque<>();
     private final List<Object> seen = new ArrayList<>();
     private ConsumerOptions options = ConsumerOptions.defaults().executor(handlers::add);
@@ -58,12 +58,31 @@ class ConsumerScenarioTest {
 
     @Test
     void returningAcknowledgesWithoutMountVersionTwo() throws IOException {
+        cluster = ScriptedCluster.atVersion(1);
         consumeOne(delivery -> seen.add(delivery.value()));
 
         assertThat(seen).containsExactly("job");
         assertThat(stats()).isEqualTo(EMPTY);
         assertThat(consumer.stats()).isEqualTo(new ConsumerStats(0, 1, 0, 0, 0));
         assertThat(ByteBuffer.wrap(cluster.node(1).snapshot()).getInt()).isEqualTo(1);
+    }
+
+    @Test
+    void handlesWithDifferentOptionsKeepWorkingWhileAnOldNodeHoldsVersionTwoBack() {
+        cluster = ScriptedCluster.atVersion(1);
+        cluster.await(queue(1).offer("old"));
+        WorkQueue<String> changed = cluster.zab(1)
+                .queue("jobs", Codec.strings(), QueueOptions.defaults().maxMessages(2));
+
+        cluster.await(changed.offer("new"));
+        cluster.await(changed.offer("beyond the new bound, which does not apply yet"));
+
+        cluster.zab(1)
+                .queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(2))
+                .consume(1, options, seen::add);
+        advance(Duration.ofSeconds(3));
+        assertThat(seen).hasSize(3);
+        assertThat(stats()).isEqualTo(EMPTY);
     }
 
     @Test

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -97,35 +96,6 @@ class ConsumerTest {
                             other.takeBlocking(LONG, LONG).orElseThrow().value(),
                             other.takeBlocking(LONG, LONG).orElseThrow().value()))
                     .containsExactlyInAnyOrder("a", "b");
-        }
-    }
-
-    @Test
-    @Tag("integration")
-    void handlesWithDifferentOptionsKeepWorkingWhileAStoppedVoterHoldsVersionTwoBack() throws Exception {
-        try (TestCluster<Coordination> cluster = start(3)) {
-            queue(cluster, 1).offer("old").get();
-            int stopped = cluster.node(3)
-                            .status()
-                            .id()
-                            .equals(cluster.node(3).status().leader())
-                    ? 2
-                    : 3;
-            cluster.kill(stopped);
-            WorkQueue<String> changed = cluster.get(1)
-                    .queue("jobs", Codec.strings(), QueueOptions.defaults().maxMessages(2));
-
-            changed.offer("new").get();
-            changed.offer("beyond the new bound, which does not apply yet").get();
-
-            CountDownLatch handled = new CountDownLatch(3);
-            try (QueueConsumer consumer = cluster.get(1)
-                    .queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(2))
-                    .consume(1, delivery -> handled.countDown())) {
-                handled.await();
-                consumer.stop().get();
-            }
-            assertThat(changed.stats().get().bytes()).isZero();
         }
     }
 }

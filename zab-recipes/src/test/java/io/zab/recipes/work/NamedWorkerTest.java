@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.MountHost;
+import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.work.WorkCommand;
 import io.zab.recipes.internal.work.WorkState;
@@ -112,6 +113,7 @@ class NamedWorkerTest extends ScriptedGroup {
 
     @Test
     void rollingRestartWithoutNamesShufflesTheItemsAndNeedsNoVersion2() throws IOException {
+        cluster = ScriptedCluster.atVersion(1);
         named = false;
         Outcome outcome = rollingRestart(Duration.ZERO, Stop.DRAIN, 8000);
         assertThat(outcome).isEqualTo(new Outcome(560, 99));
