@@ -161,7 +161,13 @@ final class RunSupervisor {
             hold.lose();
         }
         client.beginManagedTask();
-        starter.launch(run, thrown -> onTaskEnd(run, thrown));
+        starter.launch(run, thrown -> {
+            try {
+                onTaskEnd(run, thrown);
+            } catch (OutOfMemoryError e) {
+                client.host().fail(e); // Otherwise the run might never end.
+            }
+        });
     }
 
     /** Invalidates the active run, and ends it when its task returns or a second later. */

@@ -37,7 +37,13 @@ final class HandlerThreads {
 
     private void execute(Executor executor, Runnable task, Consumer<Throwable> onRejected) {
         try {
-            executor.execute(task);
+            executor.execute(() -> {
+                try {
+                    task.run();
+                } catch (OutOfMemoryError e) {
+                    client.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
+                }
+            });
         } catch (RuntimeException | Error e) {
             client.runLocked(() -> onRejected.accept(e));
         }
