@@ -1,11 +1,10 @@
 <configuration>
   <!-- Keep logback's own status messages off stdout, which is reserved for results. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <conversionRule conversionWord="advice" class="io.zab.server.program.OptionNames$LogMessage"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %advice%n</pattern>
+      <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %msg%n</pattern>
     </encoder>
   </appender>
   <!-- Warns about each invalid Host header and quotes the client's text. The client gets a 400 response anyway. -->

@@ -103,4 +103,9 @@ public interface MountHost {
      * on a stopped node. The default does nothing.
      */
     default void fail(Throwable cause) {}
+
+    /** Rewrites a message for this node's log as {@link ZabNodeBuilder#settingNames} asks. */
+    default String nameSettings(String message) {
+        return message;
+    }
 }

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,7 @@ final class NodeOptions {
     Executor callbackExecutor;
 
     NodeListener listener = new NodeListener() {};
+    UnaryOperator<String> settingNames = UnaryOperator.identity();
 
     /**
      * Validates the values and returns them as a node's settings.

@@ -64,7 +64,7 @@ final class PeerList {
         List<String> ids = PeerListText.commentedIds(text);
         if (!ids.isEmpty()) {
             LOG.warn(
-                    "peers(...): the entry with id {} starts with \";\", which separates peers and does not start a"
+                    "In the peer list, the entry with id {} starts with \";\", which separates peers and does not start a"
                             + " comment, so it is read as a peer. Delete the entry to leave the peer out, or remove"
                             + " the \";\" to keep it",
                     String.join(" and the one with id ", ids));

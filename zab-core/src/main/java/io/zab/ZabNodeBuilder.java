@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /**
  * Configures and starts a {@link ZabNode}. Not thread-safe.
@@ -395,6 +396,19 @@ public final class ZabNodeBuilder {
     }
 
     /**
+     * Sets how the running node's warnings, status texts and exceptions name its settings. By default, they name this
+     * builder's methods, as in {@code "Correct peers(...)"}. Use it if you fill the builder from your own configuration.
+     *
+     * @param rename rewrites a whole message. It runs on any thread, may get its own result again, and must neither
+     *     block nor throw
+     * @return this builder
+     */
+    public ZabNodeBuilder settingNames(UnaryOperator<String> rename) {
+        options.settingNames = Objects.requireNonNull(rename, "rename");
+        return this;
+    }
+
+    /**
      * Opens the data directory, starts the node's threads and begins connecting to the other nodes. It does not wait
      * for them; use {@link ZabNode#awaitReady} for that. Only an observer without {@link #id} waits, for at most two
      * seconds, until a voter has accepted the id that it chose.
@@ -410,7 +424,7 @@ public final class ZabNodeBuilder {
      * @throws DataDirectoryException if the data directory cannot be used
      */
     public ZabNode start() {
-        ZabNode node = NodeStarter.start(options.toConfig());
+        ZabNode node = NodeStarter.start(options.toConfig(), options.settingNames);
         options.started = options.stateMachine;
         return node;
     }

@@ -182,4 +182,9 @@ final class LinkInputs implements LinkListener {
     public void failed(Throwable cause) {
         stop.fail("the transport", cause);
     }
+
+    @Override
+    public String nameSettings(String message) {
+        return log.nameSettings(message);
+    }
 }

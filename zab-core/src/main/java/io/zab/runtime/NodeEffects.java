@@ -303,7 +303,8 @@ final class NodeEffects implements Effects {
     public void roleChanged(
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         long now = System.nanoTime();
-        RoleChange change = new RoleChange(Instant.now(), from, to, reason, leader, epoch, last, detail);
+        RoleChange change =
+                new RoleChange(Instant.now(), from, to, reason, leader, epoch, last, log.nameSettings(detail));
         log.logRoleChange(change, board.peer().committed(), (now - roleSinceNanos) / 1_000_000);
         roleSinceNanos = now;
         String often = to == Role.LOOKING ? flapDetector.recordLoss(reason, now) : null;
@@ -313,7 +314,7 @@ final class NodeEffects implements Effects {
         board.add(change);
         events.add(listener -> listener.onRoleChange(change));
         if (to == Role.STOPPED && stop.get() == null) {
-            onProtocolStop(reason, detail);
+            onProtocolStop(reason, change.detail());
         }
     }
 

@@ -123,4 +123,9 @@ final class NodeMountHost implements MountHost {
     public void fail(Throwable cause) {
         stop.fail(label, cause);
     }
+
+    @Override
+    public String nameSettings(String message) {
+        return board.nameSettings(message);
+    }
 }

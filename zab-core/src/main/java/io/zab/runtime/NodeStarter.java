@@ -64,6 +64,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles a node: opens the store and the transport, and starts the threads. A failure undoes the earlier steps. */
@@ -89,14 +90,19 @@ public final class NodeStarter {
     private final ChangeRelay relay;
     private final OpenReads reads = new OpenReads();
 
-    private NodeStarter(NodeConfig config, Store store) {
+    private NodeStarter(NodeConfig config, Store store, UnaryOperator<String> settingNames) {
         this.config = config;
         this.store = store;
         this.recovered = store.recovered();
-        this.log = new NodeLog(config.cluster(), config.self());
+        this.log = new NodeLog(config.cluster(), config.self(), settingNames);
         this.permits = new Permits(config.outstandingRequestsMax(), config.outstandingBytesMax());
         this.board = new StatusBoard(
-                config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
+                config.cluster(),
+                config.self(),
+                permits,
+                recovered.quarantineFolder(),
+                beforeStart(recovered),
+                settingNames);
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         this.rounds = new RoundRunner(mailbox, stop);
         int reserved = MountGate.reservedPermits(config);
@@ -116,13 +122,13 @@ public final class NodeStarter {
      * @throws StartException if the settings differ from those the cluster was bootstrapped with, or the transport
      *     cannot be opened
      */
-    public static ZabNode start(NodeConfig given) {
+    public static ZabNode start(NodeConfig given, UnaryOperator<String> settingNames) {
         RuntimeMark.load();
         NodeConfig config = given.idIsRandom() ? Stores.withStoredId(given) : given;
         for (int attempt = 0; attempt < ID_ATTEMPTS_MAX; attempt++) {
             Store store = Stores.open(config);
             try {
-                ZabNode node = new NodeStarter(config, store).assemble();
+                ZabNode node = new NodeStarter(config, store, settingNames).assemble();
                 if (node != null) {
                     return node;
                 }
@@ -134,6 +140,10 @@ public final class NodeStarter {
         }
         throw new StartException("Cannot start an observer of cluster \"" + config.cluster() + "\": the voters refused "
                 + ID_ATTEMPTS_MAX + " random ids as being in use. Check their logs, or set id(...)");
+    }
+
+    public static ZabNode start(NodeConfig config) {
+        return start(config, UnaryOperator.identity());
     }
 
     /** Returns null, having used neither the state machine nor a mount, if the voters refuse a random id. */

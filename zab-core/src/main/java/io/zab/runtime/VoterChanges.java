@@ -132,7 +132,7 @@ final class VoterChanges {
     }
 
     private String unchanged(String reason) {
-        return "The voters of " + board.clusterLabel() + " were not changed: " + reason;
+        return "The voters of " + board.clusterLabel() + " were not changed: " + board.nameSettings(reason);
     }
 
     private String describeEnd() {

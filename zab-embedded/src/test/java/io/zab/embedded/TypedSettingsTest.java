@@ -3,13 +3,18 @@ package io.zab.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.VoterChange;
 import io.zab.embedded.internal.Advice;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.TypedText;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,5 +103,43 @@ class TypedSettingsTest {
     void adviceNamesThePropertyOrTheFlag(String message, String withProperties, String withFlags) {
         assertThat(PropertyNames.replaceOptions(message)).isEqualTo(withProperties);
         assertThat(Advice.replaceOptions(message, Key::flagOrProperty)).isEqualTo(withFlags);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-----BEGIN PRIVATE KEY-----\nsecret", "LS0tLS1CRUdJTiBQ\nsecret"})
+    void keyInThePlaceOfItsPathIsNotShown(String key) {
+        assertThatThrownBy(() -> TypedText.path("zab.tls.key", key))
+                .hasMessageContaining("PEM text")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    @Tag("integration")
+    void runningNodeNamesPropertiesInItsStatusAndExceptions() throws Exception {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Map<String, String> settings = Map.of(
+                "zab.id",
+                "1",
+                "zab.peers",
+                "1=127.0.0.1:" + port,
+                "zab.join-only",
+                "true",
+                "zab.tls.enabled",
+                "false",
+                "zab.data-dir",
+                directory.toString());
+        try (Zab zab = Zab.launch(settings, builder -> {})) {
+            assertThatThrownBy(() -> zab.node().awaitReady(Duration.ofSeconds(3)))
+                    .hasMessageContaining("without zab.join-only=true");
+            assertThat(zab.node().health().ready().reason()).contains("without zab.join-only=true");
+            assertThatThrownBy(() -> zab.node()
+                            .admin()
+                            .change(VoterChange.create().add(2), Duration.ofSeconds(3))
+                            .get())
+                    .hasMessageContaining("zab.dynamic-membership=true");
+        }
     }
 }

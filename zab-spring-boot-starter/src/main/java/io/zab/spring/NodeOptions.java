@@ -15,12 +15,17 @@ import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /** Fills the node's settings from the properties that Spring has bound. */
 final class NodeOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
+
     private NodeOptions() {}
 
     static Values values(ZabProperties properties) {
@@ -33,6 +38,16 @@ final class NodeOptions {
     }
 
     static NodeSettings settings(Values values, @Nullable Transport bean, @Nullable SslBundles bundles) {
+        if (bean != null
+                || values.flag(Key.STANDALONE, false)
+                || values.has(Key.TLS_BUNDLE)
+                || values.has(Key.TLS_SHARED_KEY)) {
+            // An application may fill its bundle or shared key from its own variable, such as ZAB_TLS_KEY.
+            TransportSettings.PEM_FILES.stream().filter(values::has).forEach(key -> {
+                LOG.warn("Ignoring {}: the node has a bundle, a shared key or a Transport bean, or is standalone", key);
+                values.set(key, "");
+            });
+        }
         return new NodeSettings(
                 values,
                 ZabNode.builder(),
@@ -40,7 +55,7 @@ final class NodeOptions {
                         NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))));
     }
 
-    /** Durations and sizes print in a form that {@link Values} reads without loss. */
+    /** A size is passed as a number, because its own text has the digits of the default locale. */
     private static void copy(String name, @Nullable Object value, Values values) {
         if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
@@ -48,6 +63,8 @@ final class NodeOptions {
                 ReflectionUtils.makeAccessible(accessor);
                 copy(name + "." + component.getName(), ReflectionUtils.invokeMethod(accessor, value), values);
             }
+        } else if (value instanceof DataSize size) {
+            copy(name, size.toBytes(), values);
         } else if (value != null) {
             values.set(
                     Objects.requireNonNull(Key.named(name), name),

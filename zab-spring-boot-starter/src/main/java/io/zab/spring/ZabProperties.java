@@ -72,15 +72,22 @@ record ZabProperties(
     /**
      * The security of the links between nodes.
      *
-     * @param enabled Whether links are encrypted and authenticated. If true, set zab.tls.bundle or zab.tls.shared-key.
+     * @param enabled Whether links are encrypted and authenticated. If true, set zab.tls.bundle, zab.tls.shared-key
+     *     or zab.tls.cert.
      * @param bundle Name of the SSL bundle with this node's certificate and the trusted certificates.
      * @param sharedKey Path of the key file that all nodes share.
+     * @param cert Path of this node's certificate chain (PEM). Set it together with zab.tls.key and zab.tls.ca.
+     * @param key Path of the certificate's private key.
+     * @param ca Path of the trusted authorities' certificates.
      * @param allowPlaintext Whether to accept plaintext links too, while a running cluster migrates to TLS.
      */
     record Tls(
             @DefaultValue("true") boolean enabled,
             @Nullable String bundle,
             @Nullable String sharedKey,
+            @Nullable String cert,
+            @Nullable String key,
+            @Nullable String ca,
             @DefaultValue("false") boolean allowPlaintext) {}
 
     /**

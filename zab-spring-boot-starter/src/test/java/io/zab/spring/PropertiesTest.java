@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
+import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.NodeSettings;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.InMemoryNetwork;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,19 @@ class PropertiesTest {
         assertThat(failureOf(Contexts.unconfigured()).lines())
                 .map(line -> line.substring(0, line.indexOf(" is missing")))
                 .containsExactly("zab.peers", "zab.data-dir", "zab.tls.shared-key or zab.tls.bundle");
+    }
+
+    @Test
+    void sizeIsReadInALocaleWithOtherDigits() {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("fa-IR"));
+        try {
+            ZabProperties bound = new Binder(new MapConfigurationPropertySource(Map.of("zab.payload-max", "2KB")))
+                    .bindOrCreate("zab", ZabProperties.class);
+            assertThat(NodeOptions.values(bound).bytes(Key.PAYLOAD_MAX)).contains(2048L);
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
     }
 
     @ParameterizedTest
@@ -196,6 +211,7 @@ class PropertiesTest {
         NodeSettings settings = NodeOptions.settings(NodeOptions.values(properties), null, null);
         assertThat(settings.builder())
                 .usingRecursiveComparison()
+                .ignoringFields("options.settingNames")
                 .isEqualTo(ZabNode.builder()
                         .id(2)
                         .peers("1=a:1,2=b:2")

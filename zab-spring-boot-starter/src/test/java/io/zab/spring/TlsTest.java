@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.ClusterAdmin;
 import io.zab.ZabNode;
+import io.zab.embedded.Zab;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,12 +53,45 @@ class TlsTest {
                         () -> String.valueOf(node.status().peers().get(0).error())
                                 .contains("TLS"));
                 assertThat(node.status().peers().get(0).connected()).isFalse();
+                assertThat(node.status().peers().get(0).error()).contains("zab.tls.allow-plaintext=true");
             });
             node(2, peers, directory)
                     .withPropertyValues(secured)
                     .withPropertyValues("zab.startup-timeout=1m")
                     .run(second -> assertThat(second).hasNotFailed());
         });
+    }
+
+    @Test
+    void springAndZabLinkWithPemFiles() throws Exception {
+        TestIdentity other = TestIdentity.create(directory, 2, 365);
+        Path own = Files.writeString(directory.resolve("1.pem"), identity.key() + identity.certificate());
+        Path theirs = Files.writeString(directory.resolve("2.pem"), other.key() + other.certificate());
+        Path trusted = Files.writeString(directory.resolve("ca.pem"), identity.certificate() + other.certificate());
+        String peers = peers(2);
+        Properties second = new Properties();
+        second.putAll(Map.of("zab.id", 2, "zab.peers", peers, "zab.data-dir", directory.resolve("second")));
+        second.putAll(Map.of("zab.tls.cert", theirs, "zab.tls.key", theirs, "zab.tls.ca", trusted));
+        second.put("zab.cluster", "billing");
+
+        try (Zab zab = Zab.start(second)) {
+            node(1, peers, directory)
+                    .withPropertyValues("zab.cluster=billing", "zab.tls.enabled=true", "zab.startup-timeout=1m")
+                    .withPropertyValues("zab.tls.cert=" + own, "zab.tls.key=" + own, "zab.tls.ca=" + trusted)
+                    .run(first -> {
+                        assertThat(first).hasNotFailed();
+                        zab.node().awaitReady(Contexts.DEADLINE);
+                    });
+        }
+    }
+
+    @Test
+    void sharedKeyMayComeFromAVariableWithTheNameOfAPemProperty() throws Exception {
+        Path key = Files.writeString(directory.resolve("zab.key"), identity.key() + identity.certificate());
+
+        Contexts.singleNode(directory)
+                .withPropertyValues("zab.tls.enabled=true", "zab.tls.key=" + key, "zab.tls.shared-key=${zab.tls.key}")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

@@ -193,8 +193,9 @@ final class BackupJob {
     private void requireSpace(NewFile target) throws IOException {
         long usable = target.usableBytes();
         if (usable < reserveBytes) {
-            throw new IOException("its disk has " + usable + " bytes free, less than the diskReserve of " + reserveBytes
-                    + ". Free some space or choose another disk");
+            throw new IOException(
+                    "its disk has " + usable + " bytes free, less than the " + log.nameSettings("diskReserve") + " of "
+                            + reserveBytes + ". Free some space or choose another disk");
         }
     }
 

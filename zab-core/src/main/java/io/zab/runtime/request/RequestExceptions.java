@@ -26,17 +26,19 @@ public final class RequestExceptions {
     private final StatusBoard board;
     private final Permits permits;
     private final int payloadBytesMax;
+    private final String limits;
 
     public RequestExceptions(StatusBoard board, Permits permits, int payloadBytesMax) {
         this.board = board;
         this.permits = permits;
         this.payloadBytesMax = payloadBytesMax;
+        this.limits = board.nameSettings("outstandingMax(...) or memoryBudget(...)");
     }
 
     public ZabException tooLarge(int bytes) {
-        return new PayloadTooLargeException(
-                "Not applied: the payload has " + bytes + " bytes, but the cluster's limit is " + payloadBytesMax
-                        + " bytes. Split it, or set payloadBytesMax(...) on every peer of a new cluster");
+        return new PayloadTooLargeException("Not applied: the payload has " + bytes
+                + " bytes, but the cluster's limit is " + payloadBytesMax + " bytes. Split it, or set "
+                + board.nameSettings("payloadBytesMax(...)") + " on every peer of a new cluster");
     }
 
     /**
@@ -52,9 +54,8 @@ public final class RequestExceptions {
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
                         + permits.bytesMax() + " bytes";
-        return new OverloadedException(prefix + taken + how
-                + ". Phase: not accepted. Retry when some have completed, or raise outstandingMax(...) or"
-                + " memoryBudget(...)");
+        return new OverloadedException(
+                prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
     }
 
     public ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {
@@ -151,7 +152,7 @@ public final class RequestExceptions {
     private String position(PeerStatus then) {
         return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
                 + (then.leader() == null ? "" : ", leader " + then.leader())
-                + (then.notReadyReason() == null ? "" : ", " + then.notReadyReason()) + ")";
+                + (then.notReadyReason() == null ? "" : ", " + board.nameSettings(then.notReadyReason())) + ")";
     }
 
     /** The node's name for use in mid-sentence. */

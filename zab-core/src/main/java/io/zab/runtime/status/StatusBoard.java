@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class StatusBoard {
     private final String cluster;
     private final PeerId self;
     private final Permits permits;
+    private final UnaryOperator<String> settingNames;
     private final @Nullable String quarantine;
     private final PeerErrors peerErrors = new PeerErrors();
     private final ReplicaTracker replicas = new ReplicaTracker();
@@ -62,6 +64,17 @@ public final class StatusBoard {
      * @param first the initial status, derived from the data directory
      */
     public StatusBoard(String cluster, PeerId self, Permits permits, @Nullable String quarantine, PeerStatus first) {
+        this(cluster, self, permits, quarantine, first, UnaryOperator.identity());
+    }
+
+    public StatusBoard(
+            String cluster,
+            PeerId self,
+            Permits permits,
+            @Nullable String quarantine,
+            PeerStatus first,
+            UnaryOperator<String> settingNames) {
+        this.settingNames = settingNames;
         this.quarantine = quarantine;
         this.cluster = cluster;
         this.self = self;
@@ -190,6 +203,11 @@ public final class StatusBoard {
                         && other.silentNanos() < silenceMaxNanos);
     }
 
+    /** Rewrites the builder's methods in a message to the names under which the user sets them. */
+    public String nameSettings(String message) {
+        return settingNames.apply(message);
+    }
+
     public PeerErrors peerErrors() {
         return peerErrors;
     }
@@ -212,8 +230,8 @@ public final class StatusBoard {
         if (peer.ready()) {
             return null;
         }
-        return (peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
-                + peerErrors.describeAll();
+        return nameSettings((peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
+                + peerErrors.describeAll());
     }
 
     public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
@@ -298,6 +316,7 @@ public final class StatusBoard {
             // The final status is published just before the links are closed.
             boolean connected = other.connected() && role != Role.STOPPED;
             boolean linked = connected && other.silentNanos() >= 0;
+            String error = peerErrors.of(other.peer());
             others.add(new NodeStatus.Peer(
                     other.peer(),
                     connected,
@@ -305,7 +324,7 @@ public final class StatusBoard {
                     other.acknowledged(),
                     other.voter() && !peerErrors.wasRolledBack(other.peer()),
                     other.diskWaitNanos() < 0 ? null : Duration.ofNanos(other.diskWaitNanos()),
-                    peerErrors.of(other.peer())));
+                    error == null ? null : nameSettings(error)));
         }
         return others;
     }

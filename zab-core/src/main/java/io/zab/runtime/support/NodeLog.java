@@ -8,6 +8,7 @@ import io.zab.protocol.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +32,15 @@ public final class NodeLog {
     private final String cluster;
     private final PeerId self;
     private final NodeMetrics metrics;
+    private final UnaryOperator<String> settingNames;
     private final Map<String, LastWarning> lastWarnings = new HashMap<>();
 
     public NodeLog(String cluster, PeerId self) {
+        this(cluster, self, UnaryOperator.identity());
+    }
+
+    public NodeLog(String cluster, PeerId self, UnaryOperator<String> settingNames) {
+        this.settingNames = settingNames;
         this.cluster = cluster;
         this.self = self;
         this.metrics = new NodeMetrics(cluster, self, this);
@@ -47,6 +54,11 @@ public final class NodeLog {
     /** {@code zab-<cluster>-<id>-<role>}. */
     public String threadName(String role) {
         return "zab-" + cluster + "-" + self + "-" + role;
+    }
+
+    /** Rewrites the builder's methods in a message to the names under which the user sets them. */
+    public String nameSettings(String message) {
+        return settingNames.apply(message);
     }
 
     /** Never throws: a failing logger, for example on a full disk, must not stop a node or disrupt its shutdown. */
@@ -71,7 +83,7 @@ public final class NodeLog {
     }
 
     public void warn(String text, @Nullable Throwable cause) {
-        write(Level.WARN, "{}", text, cause);
+        write(Level.WARN, "{}", nameSettings(text), cause);
     }
 
     public void debug(String format, @Nullable Object... values) {
@@ -150,6 +162,10 @@ public final class NodeLog {
             suppressed = before == null ? 0 : before.suppressed;
             lastWarnings.put(key, new LastWarning(now, 0));
         }
-        write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
+        write(
+                Level.WARN,
+                "{}{}",
+                nameSettings(text),
+                suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
     }
 }

@@ -21,7 +21,7 @@ public final class Advice {
     private static final Pattern OPTION = Pattern.compile(START
             + "(NettyTransport\\.builder\\(\\)\\.|timeouts\\(\\.\\.\\.\\): (?=[a-z]))?"
             + "((?:outstandingMax: |snapshotEvery: )?[a-z]\\w*+)"
-            + "(?:\\((\\.\\.\\.|\".*?\"|[\\w-][\\w.-]*|)\\)|(?![/\\\\(]))");
+            + "(?:\\((\\.\\.\\.|\".*?\"|[\\w-][\\w.-]*|)\\)|(?![/\\\\(=]))");
 
     private static final Pattern PROPERTY_OR_FLAG =
             Pattern.compile(START + "((?:zab\\.|--)[a-z.-]*[a-z])(?:=(true))?(?![\\w/])");

@@ -35,7 +35,7 @@ public final class NodeSettings {
      */
     public NodeSettings(Values values, ZabNodeBuilder builder, TransportSettings network) {
         this.values = values;
-        this.builder = builder;
+        this.builder = builder.settingNames(values::replaceOptions);
         this.network = network;
         this.recipes = recipeOptions(values);
         this.standalone = values.flag(Key.STANDALONE, false);

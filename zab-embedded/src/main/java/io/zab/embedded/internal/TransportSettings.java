@@ -15,7 +15,7 @@ public final class TransportSettings {
     /** The alternative ways to give the TLS keys. */
     static final List<Key> KEY_SOURCES = List.of(Key.TLS_SHARED_KEY, Key.TLS_BUNDLE, Key.TLS_CERT);
 
-    private static final List<Key> PEM_FILES = List.of(Key.TLS_CERT, Key.TLS_KEY, Key.TLS_CA);
+    public static final List<Key> PEM_FILES = List.of(Key.TLS_CERT, Key.TLS_KEY, Key.TLS_CA);
 
     private final NettyTransport.Builder builder;
     private final @Nullable Transport bean;
@@ -57,7 +57,7 @@ public final class TransportSettings {
             readPemFiles(values);
         } else if (sources.isEmpty()) {
             values.report(Key.TLS_SHARED_KEY + (bundles == null ? "" : " or " + Key.TLS_BUNDLE)
-                    + " is missing. Set it, or set " + Key.TLS_ENABLED
+                    + " is missing. Set it or " + Key.TLS_CERT + ", or set " + Key.TLS_ENABLED
                     + "=false for links that are neither encrypted nor authenticated");
         } else if (sources.size() > 1) {
             values.report(sources.get(0) + " and " + sources.get(1) + " are both set. Use only one of them");

@@ -55,6 +55,11 @@ public final class TypedText {
      * @throws PropertyException if the meaning is unclear
      */
     public static Path path(String name, String typed) {
+        // The second form is the first in Base64. A message must not show a private key.
+        if (typed.contains("-----BEGIN") || typed.contains("LS0tLS1CRUdJT")) {
+            throw new PropertyException(
+                    name + " was given as PEM text. Save the text in a file, and give that file's path");
+        }
         String meant = unquote(typed);
         String advice = meant.isEmpty() ? "Specify a path" : advice(meant);
         String setting = name + " is \"" + printable(typed) + "\"";

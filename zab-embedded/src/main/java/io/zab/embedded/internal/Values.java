@@ -67,7 +67,7 @@ public final class Values {
                 && !SERVICE_LINK.matcher(name + "=" + value).matches();
     }
 
-    /** Adds the settings among properties or environment variables. They replace those of earlier sources. */
+    /** Adds the settings among properties or environment variables. Unless empty, they replace earlier ones. */
     public Values read(Map<String, String> source) {
         Map<Key, String> found = new EnumMap<>(Key.class);
         SortedMap<Integer, String> peers = new TreeMap<>();
@@ -86,7 +86,7 @@ public final class Values {
         }
         found.forEach((key, value) -> {
             if (key.launchers().contains(launcher)) {
-                set(key, value);
+                texts.merge(key, value, (earlier, later) -> later.isEmpty() ? earlier : later);
             } else if (!value.isEmpty()) {
                 report(key + " works only in "
                         + key.launchers().stream().map(Launcher::toString).collect(Collectors.joining(" and "))

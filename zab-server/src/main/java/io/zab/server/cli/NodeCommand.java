@@ -43,6 +43,7 @@ import picocli.CommandLine;
         footer = {
             "",
             "Without options, the node runs standalone at 127.0.0.1:8081, with its data in zab-data.",
+            "It ignores ZAB_PEERS and the other ZAB_* variables. To use them, run start, or add --env.",
             "",
             "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",
@@ -150,13 +151,13 @@ class NodeCommand extends ServingCommand {
                     routes);
             String warning = api.warning(address, "read and change all data");
             if (warning != null) {
-                LOG.warn("{}", warning);
+                LOG.warn("{}", advice.apply(warning));
             }
             if (settings.isStandalone()) {
                 terminal.err()
                         .println("This node runs standalone: it has no peers, and only "
                                 + Terminal.escape(settings.dataDir().toAbsolutePath())
-                                + " holds its data. For a cluster, see: help node");
+                                + " holds its data. For a cluster, see: help node, or help start");
             }
             events.listening(node.status().cluster(), bound, api.isHttps());
             return awaitEnd(runtime);
@@ -173,7 +174,9 @@ class NodeCommand extends ServingCommand {
             SettingSources.defaultToPlaintext(values);
         }
         if (values.flag(Key.STANDALONE, false)) {
-            values.setDefault(Key.DATA_DIR, "zab-data");
+            if (membership.definesCluster()) {
+                values.setDefault(Key.DATA_DIR, "zab-data");
+            }
             values.setDefault(Key.HTTP_ADDRESS, "8081");
         } else if (!values.has(Key.HTTP_ADDRESS)) {
             values.report(Key.HTTP_ADDRESS + " is missing. Give the HTTP API a port, or host:port");

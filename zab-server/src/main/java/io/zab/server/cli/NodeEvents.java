@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the events of a command's node. Thread-safe. */
@@ -27,7 +26,6 @@ final class NodeEvents implements NodeListener {
     private final Terminal terminal;
     private final boolean json;
     private final IntConsumer exit;
-    private final UnaryOperator<String> advice;
 
     /** The lines that wait for the id. An observer that chooses its id has it only when {@code start()} returns. */
     private final List<IntFunction<String>> waiting = new ArrayList<>();
@@ -40,10 +38,8 @@ final class NodeEvents implements NodeListener {
      *
      * @param id the node's id, or null until {@link #started}
      * @param exit receives the exit status if the node fails
-     * @param advice renames the settings in a message
      */
-    NodeEvents(Terminal terminal, boolean json, @Nullable Integer id, IntConsumer exit, UnaryOperator<String> advice) {
-        this.advice = advice;
+    NodeEvents(Terminal terminal, boolean json, @Nullable Integer id, IntConsumer exit) {
         this.terminal = terminal;
         this.json = json;
         this.id = id;
@@ -101,11 +97,11 @@ final class NodeEvents implements NodeListener {
                 "lastZxid", change.last()));
     }
 
-    private String toText(int node, RoleChange change) {
+    private static String toText(int node, RoleChange change) {
         String leader = change.to() == Role.FOLLOWING ? " node " + change.leader() : "";
         return CLOCK.format(change.at()) + " node " + node + ": " + change.from() + " -> " + change.to() + leader
                 + ", epoch " + change.epoch() + ", last " + change.last() + ", " + change.reason()
-                + (change.detail().isEmpty() ? "" : ": " + advice.apply(change.detail()));
+                + (change.detail().isEmpty() ? "" : ": " + change.detail());
     }
 
     @Override
@@ -117,11 +113,7 @@ final class NodeEvents implements NodeListener {
 
     @Override
     public void onFatalError(@Nullable Throwable cause) {
-        terminal.err()
-                .println(
-                        cause == null
-                                ? "The node stopped for an unknown reason"
-                                : advice.apply(String.valueOf(cause.getMessage())));
+        terminal.err().println(cause == null ? "The node stopped for an unknown reason" : cause.getMessage());
         exit.accept(dataUnusable ? ExitStatus.DATA_UNUSABLE : ExitStatus.FAILED);
     }
 

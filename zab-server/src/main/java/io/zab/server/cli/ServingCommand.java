@@ -11,7 +11,6 @@ import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Failures;
-import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,22 +52,20 @@ abstract class ServingCommand extends Command {
             CommandFailed failure = new CommandFailed(Failures.status(e), advice.apply(String.valueOf(e.getMessage())));
             failure.addSuppressed(e);
             throw failure;
-        } finally {
-            OptionNames.useInLog(UnaryOperator.identity());
         }
     }
 
-    /** Reads the settings. From then on, errors and warnings name each one as this user would set it. */
+    /** Reads the settings. From then on, errors name each one as this user would set it. */
     final Values readSettings(Launcher launcher, Map<Key, String> foreignNames) {
         Values values = sources.read(this, launcher, System.getenv(), foreignNames);
         advice = message -> values.replaceOptions(Advice.replacePropertiesAndFlags(message, values::name));
-        OptionNames.useInLog(advice);
+
         return values;
     }
 
     /** Returns the listener of a node, whose id is null until it has started if the node finds or chooses it. */
     final NodeEvents events(@Nullable Integer id) {
-        return new NodeEvents(terminal, json, id, this::end, advice);
+        return new NodeEvents(terminal, json, id, this::end);
     }
 
     /** Makes {@link #awaitEnd} return this exit status. */

@@ -58,7 +58,11 @@ final class SettingSources {
             values.read(load(command.nonEmpty("--config", file)));
         }
         if (isFlagsOnly()) {
-            warnIgnored(environment, true, "Add --env to read the environment");
+            warnIgnored(
+                    environment,
+                    true,
+                    "To use the environment, add --env"
+                            + (launcher == Launcher.NODE ? ", or run start instead of node" : ""));
         } else {
             values.read(environment);
         }
@@ -67,10 +71,10 @@ final class SettingSources {
         if (TLS_FILES.stream().anyMatch(flags::containsKey)) {
             values.set(Key.TLS_ENABLED, "true");
         }
-        for (Key key : List.of(Key.HTTP_CERT, Key.HTTP_TOKENS)) {
-            // An undefined variable in a manifest must not leave the API open.
+        for (Key key : List.of(Key.HTTP_CERT, Key.HTTP_TOKENS, Key.DATA_DIR)) {
+            // An undefined variable in a manifest must not leave the API open, or select the default directory.
             if (values.textOrEmpty(key).isPresent() && !values.has(key)) {
-                values.report(key + " is empty. Specify a file, or remove the setting");
+                values.report(key + " is empty. Specify a path, or remove the setting");
             }
         }
         values.requireValid();

@@ -150,7 +150,7 @@ final class ZookeeperServeCommand extends ServingCommand {
     private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started, InetSocketAddress address) {
         String warning = api.warning(address, "see the clients' addresses and sessions");
         if (warning != null) {
-            LOG.warn("{}", warning);
+            LOG.warn("{}", advice.apply(warning));
         }
         return runtime.serve(
                 new NodePage(started.node(), started.server()),

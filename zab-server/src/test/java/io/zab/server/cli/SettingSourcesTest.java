@@ -148,4 +148,28 @@ class SettingSourcesTest {
             node.stop();
         }
     }
+
+    @Test
+    void emptyVariableDoesNotEraseASettingOfTheFile() throws IOException {
+        Values values = read(
+                Map.of("ZAB_JOIN_ONLY", "", "ZAB_DATA_DIR", ""),
+                "--config",
+                file("zab.properties", "zab.join-only=true", "zab.data-dir=volume"));
+
+        assertThat(values.flag(Key.JOIN_ONLY, false)).isTrue();
+        assertThat(values.text(Key.DATA_DIR)).contains("volume");
+    }
+
+    @Test
+    void lostDirectorySettingDoesNotSelectTheDefaultDirectory() throws Exception {
+        assertThatThrownBy(() -> read(Map.of("ZAB_DATA_DIR", ""), "--env", "--standalone"))
+                .hasMessageContaining("zab.data-dir is empty");
+        String settings = file("zab.properties", "zab.standalone=true", "zab.http.address=0", "data-dir=volume");
+        assertThat(CommandRun.expect(2, "start", "--config", settings).err()).contains("zab.data-dir is missing");
+    }
+
+    @Test
+    void helpOfNodeSaysHowToUseTheEnvironment() throws Exception {
+        assertThat(CommandRun.expect(0, "node", "--help").out()).containsIgnoringWhitespaces("run start, or add --env");
+    }
 }

@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import io.zab.PeerId;
 import io.zab.transport.Hello;
+import io.zab.transport.LinkListener;
 import io.zab.transport.netty.keys.Certificates;
 import io.zab.transport.netty.keys.PeerChain;
 import io.zab.transport.netty.keys.PeerIdentity;
@@ -46,14 +47,16 @@ final class EndpointTls {
         this.reloader = new KeyReloader(tls, hello, reloadMillis, this::closeUntrusted);
     }
 
-    void start(Thread.UncaughtExceptionHandler onDeath) {
+    void start(LinkListener listener) {
+        Thread.UncaughtExceptionHandler onDeath = (thread, failure) -> listener.failed(failure);
         worker.start(onDeath);
         reloader.start(onDeath);
         if (allowPlaintext) {
             LOG.warn(
                     "Peer {}: accepting plaintext connections, so any client that reaches the port can act as a peer."
-                            + " Once no node has plaintext links, restart each without allowPlaintext(true)",
-                    self);
+                            + " Once no node has plaintext links, restart each without {}",
+                    self,
+                    listener.nameSettings("allowPlaintext(true)"));
         }
     }
 

@@ -59,7 +59,7 @@ final class LinkErrorReporter {
         }
         String times = it.log.admit(now);
         if (times != null) {
-            log(kind, reason, times);
+            log(kind, listener.nameSettings(reason), times);
         }
     }
 

@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import io.zab.PeerId;
 import io.zab.transport.Hello;
+import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,13 +18,15 @@ final class LinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     private final PeerId self;
+    private final LinkListener listener;
     private final LogRate dialOnlyUp = new LogRate();
     private final LogRate dialOnlyDown = new LogRate();
     private final LogRate dialOnlyPlaintext = new LogRate();
     private final LogRate dialOnlyTimeouts = new LogRate();
     private boolean warnedOfLoopback;
 
-    LinkLog(PeerId self) {
+    LinkLog(PeerId self, LinkListener listener) {
+        this.listener = listener;
         this.self = self;
     }
 
@@ -59,10 +62,11 @@ final class LinkLog {
             warnedOfLoopback = true;
             LOG.warn(
                     "Peer {}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
-                            + " listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                            + " listen address with {}",
                     self,
                     own,
-                    other);
+                    other,
+                    listener.nameSettings("NettyTransport.builder().bindHost(\"0.0.0.0\")"));
         }
     }
 

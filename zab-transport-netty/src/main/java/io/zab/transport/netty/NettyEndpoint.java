@@ -104,7 +104,7 @@ final class NettyEndpoint implements Endpoint {
         this.tls = transport.newTls(hello, this::execute);
         this.level = level;
         this.callers = new CallerCheck(addresses);
-        this.linkLog = new LinkLog(self);
+        this.linkLog = new LinkLog(self, listener);
         this.inboundHandshakes = new PendingHandshakes(tls != null, level);
         this.connectors = new PeerConnectors(this, self, addresses);
         this.addressBook = new AddressBook(this, addresses.get(self), transport.forgetMillis());
@@ -119,7 +119,7 @@ final class NettyEndpoint implements Endpoint {
             thread.addShutdownHook(onLoopEnd);
         }
         if (tls != null) {
-            tls.start((thread, failure) -> listener.failed(failure));
+            tls.start(listener);
         }
         if (bind != null) {
             listen(bind);

@@ -41,7 +41,7 @@ public final class Frontend {
         this.connections = new Connections(settings, watches);
         this.owner = new SessionOwner(host, settings.timing(), settings.peer(), this::onBarrier);
         this.reads = new Reads(owner::state, watches);
-        this.warnings = new Warnings(host::nanoTime);
+        this.warnings = new Warnings(host);
         this.now = host.nanoTime();
     }
 

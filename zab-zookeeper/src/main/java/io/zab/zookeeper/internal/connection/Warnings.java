@@ -1,7 +1,7 @@
 package io.zab.zookeeper.internal.connection;
 
+import io.zab.zookeeper.internal.session.Host;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,17 +11,17 @@ final class Warnings {
     private static final long PERIOD = TimeUnit.SECONDS.toNanos(10);
     private static final int PER_PERIOD = 5;
 
-    private final LongSupplier clock;
+    private final Host host;
     private long periodStart;
     private long count;
 
-    Warnings(LongSupplier clock) {
-        this.clock = clock;
-        this.periodStart = clock.getAsLong();
+    Warnings(Host host) {
+        this.host = host;
+        this.periodStart = host.nanoTime();
     }
 
     void warn(String message) {
-        long now = clock.getAsLong();
+        long now = host.nanoTime();
         if (now - periodStart >= PERIOD) {
             if (count > PER_PERIOD) {
                 LOG.warn("{} more warnings about ZooKeeper clients were not logged", count - PER_PERIOD);
@@ -30,7 +30,7 @@ final class Warnings {
             count = 0;
         }
         if (++count <= PER_PERIOD) {
-            LOG.warn("{}", message);
+            LOG.warn("{}", host.nameSettings(message));
         }
     }
 }

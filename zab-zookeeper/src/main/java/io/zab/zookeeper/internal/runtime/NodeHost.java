@@ -115,4 +115,9 @@ final class NodeHost implements Host {
         }
         return failure instanceof StorageLowException ? Outcome.DISK_LOW : Outcome.UNKNOWN;
     }
+
+    @Override
+    public String nameSettings(String message) {
+        return node.nameSettings(message);
+    }
 }

@@ -40,4 +40,9 @@ public interface Host {
 
     /** Starts a linearizable read, and reports whether it succeeded within the deadline. */
     void readBarrier(long deadlineNanos, Consumer<Boolean> done);
+
+    /** Rewrites a message for this node's log as {@link io.zab.ZabNodeBuilder#settingNames} asks. */
+    default String nameSettings(String message) {
+        return message;
+    }
 }
