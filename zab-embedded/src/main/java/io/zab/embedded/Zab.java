@@ -52,11 +52,14 @@ import java.util.function.Consumer;
  * builder to a function just before the start, to add mounts, a state machine or a listener. A start that fails throws
  * {@link StartException} and leaves nothing running.
  *
- * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain #finishBackgroundWork() finishes
+ * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain Coordination#finishBackgroundWork() finishes
  * its background work}. It stays open, because the application's own shutdown hooks may use it. Call {@link #close()} in
  * such a hook to also free its holds at once and transfer its leadership.
  */
 public final class Zab implements AutoCloseable {
+    /** Starts the work that {@link #finishBackgroundWork()} ends. */
+    private final Coordination own;
+
     private final ManagedNode managed;
     private final Coordination recipes;
     private final Thread shutdownHook;
@@ -64,6 +67,7 @@ public final class Zab implements AutoCloseable {
     private Zab(ManagedNode managed) {
         this.managed = managed;
         this.recipes = managed.coordination();
+        this.own = recipes.newScope();
         this.shutdownHook = new Thread(recipes::finishBackgroundWork, "zab-shutdown");
     }
 
@@ -202,7 +206,7 @@ public final class Zab implements AutoCloseable {
 
     /** See {@link Coordination#queue(String, Codec, QueueOptions)}. */
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return recipes.queue(name, codec, options);
+        return own.queue(name, codec, options);
     }
 
     /** See {@link Coordination#config()}. */
@@ -212,12 +216,12 @@ public final class Zab implements AutoCloseable {
 
     /** See {@link Coordination#workGroup(String)}. */
     public WorkGroup workGroup(String name) {
-        return recipes.workGroup(name);
+        return own.workGroup(name);
     }
 
     /** See {@link Coordination#workGroup(String, WorkOptions)}. */
     public WorkGroup workGroup(String name, WorkOptions options) {
-        return recipes.workGroup(name, options);
+        return own.workGroup(name, options);
     }
 
     /** See {@link Coordination#job(String, Schedule)}. */
@@ -227,7 +231,7 @@ public final class Zab implements AutoCloseable {
 
     /** See {@link Coordination#job(String, Schedule, JobOptions)}. */
     public Job job(String name, Schedule schedule, JobOptions options) {
-        return recipes.job(name, schedule, options);
+        return own.job(name, schedule, options);
     }
 
     /** See {@link Coordination#jobControl(String)}. */
@@ -260,14 +264,14 @@ public final class Zab implements AutoCloseable {
         return recipes.overview(names);
     }
 
-    /** See {@link Coordination#finishBackgroundWork()}. */
+    /** Like {@link Coordination#finishBackgroundWork()}, but only for what was started through this object. */
     public void finishBackgroundWork() {
-        recipes.finishBackgroundWork();
+        own.finishBackgroundWork();
     }
 
-    /** See {@link Coordination#finishBackgroundWork(Duration)}. */
+    /** Like {@link #finishBackgroundWork()}, with {@linkplain Coordination#finishBackgroundWork(Duration) one timeout}. */
     public void finishBackgroundWork(Duration timeout) {
-        recipes.finishBackgroundWork(timeout);
+        own.finishBackgroundWork(timeout);
     }
 
     /**

@@ -93,7 +93,7 @@ class CloseTest {
             WorkQueue<String> queue = zab.coordination().queue("mail", Codec.strings());
             queue.consume(1, delivery -> handledBy.complete("old"));
 
-            zab.finishBackgroundWork();
+            zab.coordination().finishBackgroundWork();
 
             queue.consume(1, delivery -> handledBy.complete("new"));
             queue.offer("hello").get();
@@ -192,6 +192,30 @@ class CloseTest {
             zab.finishBackgroundWork(Duration.ZERO);
 
             assertThat(queue.take(day, day).get()).isPresent();
+        }
+    }
+
+    @Test
+    void finishingEndsOnlyWhatWasStartedThroughThatZab() throws Exception {
+        try (Zab zab = Zab.inMemory()) {
+            Zab part = Zab.of(zab.node(), zab.coordination());
+            CompletableFuture<String> handledBy = new CompletableFuture<>();
+            CompletableFuture<Boolean> ran = new CompletableFuture<>();
+            part.queue("mail", Codec.strings()).consume(1, delivery -> handledBy.complete("part"));
+            zab.queue("mail", Codec.strings()).consume(1, delivery -> handledBy.complete("rest"));
+            zab.coordination()
+                    .job("report", Schedule.every(Duration.ofSeconds(1)))
+                    .run(run -> {
+                        if (handledBy.isDone()) {
+                            ran.complete(true);
+                        }
+                    });
+
+            part.finishBackgroundWork();
+
+            zab.queue("mail", Codec.strings()).offer("hello").get();
+            assertThat(handledBy.get()).isEqualTo("rest");
+            assertThat(ran.get()).isTrue();
         }
     }
 }

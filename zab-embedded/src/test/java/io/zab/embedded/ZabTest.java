@@ -31,7 +31,7 @@ class ZabTest {
     void offersEveryRecipeMethodOfCoordination() {
         assertThat(signatures(Zab.class))
                 .containsAll(signatures(Coordination.class).stream()
-                        .filter(signature -> !signature.endsWith(" mount()"))
+                        .filter(signature -> !signature.endsWith(" mount()") && !signature.endsWith(" newScope()"))
                         .toList());
     }
 

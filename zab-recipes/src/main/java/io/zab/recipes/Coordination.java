@@ -10,6 +10,7 @@ import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.RecipeMount;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
@@ -76,11 +77,12 @@ import java.util.Set;
 public final class Coordination {
     private final Engine engine;
     private final Mount<?, ?, ?> mount;
+    private final Scope scope;
 
-    private Coordination(CoordinationOptions options) {
-        RecipeMount recipes = new RecipeMount(options);
-        this.engine = recipes.engine();
-        this.mount = recipes.mount();
+    private Coordination(Engine engine, Mount<?, ?, ?> mount, Scope scope) {
+        this.engine = engine;
+        this.mount = mount;
+        this.scope = scope;
     }
 
     /** Creates the recipes for one node, with the default options. */
@@ -90,7 +92,8 @@ public final class Coordination {
 
     /** Creates the recipes for one node. */
     public static Coordination create(CoordinationOptions options) {
-        return new Coordination(Objects.requireNonNull(options, "options"));
+        RecipeMount recipes = new RecipeMount(Objects.requireNonNull(options, "options"));
+        return new Coordination(recipes.engine(), recipes.mount(), Scope.NODE);
     }
 
     /** Returns the mount to pass to {@link ZabNodeBuilder#mount}. */
@@ -125,7 +128,7 @@ public final class Coordination {
 
     /** Returns the queue with this name. The options apply to the requests of this handle. */
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return engine.queue(name, codec, options);
+        return engine.queue(name, codec, options, scope);
     }
 
     /** Returns the cluster's configuration store. */
@@ -140,7 +143,7 @@ public final class Coordination {
 
     /** Returns the work group with this name. All its users must name the same leader reserve and rest time. */
     public WorkGroup workGroup(String name, WorkOptions options) {
-        return engine.workGroup(name, options);
+        return engine.workGroup(name, options, scope);
     }
 
     /** Returns the job with this name and the default options. */
@@ -150,7 +153,7 @@ public final class Coordination {
 
     /** Returns the job with this name. If nodes run it with different schedules, the newest one applies. */
     public Job job(String name, Schedule schedule, JobOptions options) {
-        return engine.job(name, schedule, options);
+        return engine.job(name, schedule, options, scope);
     }
 
     /** Returns a handle that reads, triggers and pauses the job with this name, whichever nodes run it. */
@@ -198,7 +201,7 @@ public final class Coordination {
      * anything else that the handlers use. A handler or task that calls it does not wait for itself.
      */
     public void finishBackgroundWork() {
-        engine.finishBackgroundWork(null);
+        engine.finishBackgroundWork(scope, null);
     }
 
     /**
@@ -211,6 +214,11 @@ public final class Coordination {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("The timeout is " + timeout + ". Use zero or more");
         }
-        engine.finishBackgroundWork(timeout.compareTo(Limits.DELAY) < 0 ? timeout : Limits.DELAY);
+        engine.finishBackgroundWork(scope, timeout.compareTo(Limits.DELAY) < 0 ? timeout : Limits.DELAY);
+    }
+
+    /** Returns a view of the same recipes, whose {@link #finishBackgroundWork()} ends only what was started through it. */
+    public Coordination newScope() {
+        return new Coordination(engine, mount, new Scope());
     }
 }

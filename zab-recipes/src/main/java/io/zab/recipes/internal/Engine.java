@@ -10,6 +10,7 @@ import io.zab.recipes.internal.barrier.BarrierHandle;
 import io.zab.recipes.internal.barrier.BarrierState;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.config.ConfigHandle;
 import io.zab.recipes.internal.config.ConfigState;
 import io.zab.recipes.internal.counter.CounterHandle;
@@ -115,12 +116,14 @@ public final class Engine {
      *
      * @param timeout replaces the timeouts of consumers and runners, unless it is null
      */
-    public void finishBackgroundWork(@Nullable Duration timeout) {
-        List<QueueConsumer> consuming = client.callLocked(consumers::all);
-        List<RunnerClient> runners = client.callLocked(jobs::all);
+    public void finishBackgroundWork(Scope scope, @Nullable Duration timeout) {
+        List<QueueConsumer> consuming = client.callLocked(() -> consumers.in(scope));
+        List<RunnerClient> runners = client.callLocked(jobs::all).stream()
+                .filter(runner -> scope.covers(runner.scope()))
+                .toList();
         if (timeout != null) {
             client.runLocked(() -> {
-                consumers.stopWithin(timeout);
+                consumers.stopWithin(scope, timeout);
                 runners.forEach(runner -> runner.stopWithin(timeout));
             });
         }
@@ -130,7 +133,7 @@ public final class Engine {
         for (JobRunner runner : runners) {
             var unused = runner.stop();
         }
-        groups.drainAll(timeout);
+        groups.drainAll(scope, timeout);
         consuming.forEach(QueueConsumer::close);
         runners.forEach(JobRunner::close);
     }
@@ -156,7 +159,11 @@ public final class Engine {
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return new QueueHandle<>(client, queues, consumers, name, codec, options);
+        return queue(name, codec, options, Scope.NODE);
+    }
+
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
+        return new QueueHandle<>(client, queues, consumers, scope, name, codec, options);
     }
 
     public ConfigStore config() {
@@ -164,11 +171,19 @@ public final class Engine {
     }
 
     public WorkGroup workGroup(String name, WorkOptions options) {
-        return groups.handle(name, options);
+        return workGroup(name, options, Scope.NODE);
+    }
+
+    public WorkGroup workGroup(String name, WorkOptions options, Scope scope) {
+        return groups.handle(name, options, scope);
     }
 
     public JobHandle job(String name, Schedule schedule, JobOptions options) {
-        return new JobHandle(jobs, name, schedule, options);
+        return job(name, schedule, options, Scope.NODE);
+    }
+
+    public JobHandle job(String name, Schedule schedule, JobOptions options, Scope scope) {
+        return new JobHandle(jobs, scope, name, schedule, options);
     }
 
     public JobControl jobControl(String name) {

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.job;
 
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobOptions;
@@ -11,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** One job with its schedule. Any thread. */
 public final class JobHandle extends ControlHandle implements Job {
+    private final Scope scope;
     private final String description;
     private final JobOptions options;
     private final Occurrences occurrences;
 
-    public JobHandle(Jobs jobs, String name, Schedule schedule, JobOptions options) {
+    public JobHandle(Jobs jobs, Scope scope, String name, Schedule schedule, JobOptions options) {
         super(jobs, name);
+        this.scope = scope;
         this.description = Objects.requireNonNull(
                 Objects.requireNonNull(schedule, "schedule").description(), "the schedule's description");
         Checks.require(Checks.name("description of the schedule of " + JobState.named(name), description));
@@ -46,7 +49,7 @@ public final class JobHandle extends ControlHandle implements Job {
                     "The schedule " + Checks.quote(description) + " of " + JobState.named(name) + " is invalid: " + e,
                     e);
         }
-        RunnerClient runner = new RunnerClient(jobs, name, description, occurrences, options, starter);
+        RunnerClient runner = new RunnerClient(jobs, scope, name, description, occurrences, options, starter);
         client.runLocked(() -> jobs.add(runner));
         return runner;
     }

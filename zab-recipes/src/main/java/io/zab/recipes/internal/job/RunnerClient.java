@@ -7,6 +7,7 @@ import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.job.JobCommand.Cause;
 import io.zab.recipes.internal.state.ClaimId;
@@ -76,6 +77,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     final Class<?> taskClass;
 
     private final Jobs jobs;
+    private final Scope scope;
     private final Occurrences occurrences;
     private final JobOptions options;
     private final RunSupervisor supervisor;
@@ -94,9 +96,16 @@ public final class RunnerClient extends Claim implements JobRunner {
     private int finishing;
 
     RunnerClient(
-            Jobs jobs, String name, String schedule, Occurrences occurrences, JobOptions options, TaskStarter starter) {
+            Jobs jobs,
+            Scope scope,
+            String name,
+            String schedule,
+            Occurrences occurrences,
+            JobOptions options,
+            TaskStarter starter) {
         super(jobs.client);
         this.jobs = jobs;
+        this.scope = scope;
         this.name = name;
         this.schedule = schedule;
         this.occurrences = occurrences;
@@ -466,5 +475,9 @@ public final class RunnerClient extends Claim implements JobRunner {
             }
             stopped.complete(null);
         });
+    }
+
+    public Scope scope() {
+        return scope;
     }
 }

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.queue.HandlerRun.Outcome;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Refusal;
@@ -52,6 +53,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     final MessageHandler<T> handler;
     private final RecipeClient client;
     private final Consumers consumers;
+    final Scope scope;
     private final int concurrency;
     private final HandlerThreads threads;
     private final Set<Take> takes = new LinkedHashSet<>();
@@ -70,6 +72,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     ConsumerLoop(
             Consumers consumers,
+            Scope scope,
             QueueRequests queue,
             Codec<T> codec,
             int concurrency,
@@ -80,6 +83,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
                     + concurrency + ". Use 1 to " + CONCURRENCY_MAX);
         }
         this.consumers = consumers;
+        this.scope = scope;
         this.queue = queue;
         this.client = queue.client;
         this.codec = codec;

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.queue;
 
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.queue.QueueConsumer;
 import java.time.Duration;
@@ -19,12 +20,16 @@ public final class Consumers implements StateListener {
         client.observe(this);
     }
 
-    public List<QueueConsumer> all() {
-        return List.copyOf(running);
+    public List<QueueConsumer> in(Scope scope) {
+        return List.copyOf(covered(scope));
     }
 
-    public void stopWithin(Duration timeout) {
-        List.copyOf(running).forEach(consumer -> consumer.stopWithin(timeout));
+    private List<ConsumerLoop<?>> covered(Scope scope) {
+        return running.stream().filter(consumer -> scope.covers(consumer.scope)).toList();
+    }
+
+    public void stopWithin(Scope scope, Duration timeout) {
+        covered(scope).forEach(consumer -> consumer.stopWithin(timeout));
     }
 
     void add(ConsumerLoop<?> consumer) {

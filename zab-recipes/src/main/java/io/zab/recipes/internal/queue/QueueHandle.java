@@ -8,6 +8,7 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
@@ -44,6 +45,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     private final RecipeClient client;
     private final QueueState queues;
     private final Consumers consumers;
+    private final Scope scope;
     private final String name;
     private final Codec<T> codec;
     private final QueueRequests requests;
@@ -53,6 +55,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             RecipeClient client,
             QueueState queues,
             Consumers consumers,
+            Scope scope,
             String name,
             Codec<T> codec,
             QueueOptions options) {
@@ -60,6 +63,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         this.client = client;
         this.queues = queues;
         this.consumers = consumers;
+        this.scope = scope;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
         this.requests = new QueueRequests(client, queues, name, options);
@@ -112,7 +116,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
-        return new ConsumerLoop<>(consumers, requests, codec, concurrency, options, handler).start();
+        return new ConsumerLoop<>(consumers, scope, requests, codec, concurrency, options, handler).start();
     }
 
     @Override

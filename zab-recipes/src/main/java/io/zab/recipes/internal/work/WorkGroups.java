@@ -2,6 +2,7 @@ package io.zab.recipes.internal.work;
 
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
@@ -41,9 +42,9 @@ public final class WorkGroups implements StateListener {
                 options.leaderReserve(), options.restTime().toNanos());
     }
 
-    public WorkGroup handle(String name, WorkOptions options) {
+    public WorkGroup handle(String name, WorkOptions options, Scope scope) {
         Checks.require(Checks.name("name", name));
-        return new Handle(name, Objects.requireNonNull(options, "options"));
+        return new Handle(name, Objects.requireNonNull(options, "options"), scope);
     }
 
     /**
@@ -51,8 +52,10 @@ public final class WorkGroups implements StateListener {
      *
      * @param limit ends the wait earlier, unless it is null
      */
-    public void drainAll(@Nullable Duration limit) {
-        List<WorkerClient> all = client.callLocked(() -> List.copyOf(workers.values()));
+    public void drainAll(Scope scope, @Nullable Duration limit) {
+        List<WorkerClient> all = client.callLocked(() -> workers.values().stream()
+                .filter(worker -> scope.covers(worker.scope))
+                .toList());
         long began = client.scheduler().now();
         all.forEach(Worker::close);
         for (WorkerClient worker : all) {
@@ -87,8 +90,10 @@ public final class WorkGroups implements StateListener {
     private final class Handle implements WorkGroup {
         private final String name;
         private final WorkOptions options;
+        private final Scope scope;
 
-        Handle(String name, WorkOptions options) {
+        Handle(String name, WorkOptions options, Scope scope) {
+            this.scope = scope;
             this.name = name;
             this.options = options;
         }
@@ -143,7 +148,16 @@ public final class WorkGroups implements StateListener {
                 client.requireOpen();
                 long key = client.settings().processId() + ++created;
                 WorkerClient worker = new WorkerClient(
-                        client, work, name, workerName, options, key, capacity, handler, () -> workers.remove(key));
+                        client,
+                        work,
+                        scope,
+                        name,
+                        workerName,
+                        options,
+                        key,
+                        capacity,
+                        handler,
+                        () -> workers.remove(key));
                 workers.put(key, worker);
                 worker.join();
                 return worker;

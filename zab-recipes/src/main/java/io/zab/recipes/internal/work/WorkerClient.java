@@ -10,6 +10,7 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
@@ -52,6 +53,7 @@ final class WorkerClient extends Claim implements Worker {
 
     final WorkHandler handler;
     final Duration stopTimeout;
+    final Scope scope;
     /** The threads that are in the handler, and so must not wait for the drain. */
     final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
 
@@ -86,6 +88,7 @@ final class WorkerClient extends Claim implements Worker {
     WorkerClient(
             RecipeClient client,
             WorkState work,
+            Scope scope,
             String group,
             @Nullable String name,
             WorkOptions options,
@@ -95,6 +98,7 @@ final class WorkerClient extends Claim implements Worker {
             Runnable onEnd) {
         super(client);
         this.work = work;
+        this.scope = scope;
         this.group = group;
         this.name = name;
         this.graceNanos = options.gracePeriod().toNanos();
