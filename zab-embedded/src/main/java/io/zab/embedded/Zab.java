@@ -264,6 +264,11 @@ public final class Zab implements AutoCloseable {
         return recipes.overview(names);
     }
 
+    /** See {@link Coordination#usedBytes()}. */
+    public long usedBytes() {
+        return recipes.usedBytes();
+    }
+
     /** Like {@link Coordination#finishBackgroundWork()}, but only for what was started through this object. */
     public void finishBackgroundWork() {
         own.finishBackgroundWork();
