@@ -46,8 +46,8 @@ public enum Reason {
     /** Another node has accepted a higher epoch from a different leader, or is established in a higher epoch. */
     HIGHER_EPOCH_PROMISED,
     /**
-     * The leader's disk stalled: no pending operation completed in time. The leader transfers leadership to a healthy
-     * follower, or steps down if there is none.
+     * The leader's disk stalled: no pending operation completed in time. The leader gives way only if the other
+     * voters are a majority with much faster disks.
      */
     DISK_STALLED,
     /**

@@ -183,12 +183,6 @@ final class Broadcast {
         if (batcher.epochIsExhausted() && context.history.committed().equals(context.history.last())) {
             return leaderTransfer.completeToSelf(Reason.EPOCH_EXHAUSTED, "the log ends at " + context.history.last());
         }
-        long stalled = context.diskStalledNanos();
-        if (stalled > context.settings.timings().diskStall().toNanos() && context.election.mayTransferForDisk()) {
-            leaderTransfer.beginToBestTarget(
-                    Reason.DISK_STALLED,
-                    "disk stalled: no pending operation completed in " + stalled / 1_000_000 + " ms");
-        }
         String applyStall = context.applyHealth.transferReason();
         if (applyStall != null) {
             leaderTransfer.beginToHealthyTarget(applyStall);

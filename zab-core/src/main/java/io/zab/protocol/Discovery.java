@@ -387,6 +387,13 @@ final class Discovery {
                 "peer " + adoption.source.peer + " disconnected while its history was being adopted");
     }
 
+    /** Restarts the timeout if discovery waits for a write of this peer. */
+    void awaitDiskOf(FollowerProgress session) {
+        if (session == followers.own() || session.ackEpoch == null && adoption == null && !isEpochAccepted()) {
+            progressAt = context.protocolNanos;
+        }
+    }
+
     Transition checkTimeout() {
         if (context.protocolNanos - progressAt
                 <= context.election.scaledNanos(context.settings.timings().discoveryTimeout())) {

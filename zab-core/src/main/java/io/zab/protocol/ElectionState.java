@@ -19,6 +19,9 @@ final class ElectionState {
     /** The largest factor by which timeouts grow after attempts have timed out. */
     private static final int TIMEOUT_MULTIPLIER_MAX = 4;
 
+    /** How long an election waits for one write, and remembers a slow one, in multiples of the disk stall limit. */
+    private static final int SLOW_DISK_LIMITS = 30;
+
     private record Skipped(long epoch, long until) {}
 
     private record LockedOut(int times, long since) {}
@@ -28,6 +31,8 @@ final class ElectionState {
     private final TreeMap<PeerId, LockedOut> lockedOut = new TreeMap<>();
     private long backoffUntil = Long.MIN_VALUE;
     private long diskTransferAt = Long.MIN_VALUE;
+    private long slowDisksUntil = Long.MIN_VALUE;
+    private int diskStepDowns;
     private int failures;
     private int timeouts;
     private @Nullable ElectionSuspension suspension;
@@ -81,7 +86,7 @@ final class ElectionState {
     }
 
     /** The factor currently applied to election timeouts. */
-    int timeoutMultiplier() {
+    private int timeoutMultiplier() {
         return Math.min(1 + timeouts, TIMEOUT_MULTIPLIER_MAX);
     }
 
@@ -98,6 +103,7 @@ final class ElectionState {
     void resetFailures() {
         failures = 0;
         timeouts = 0;
+        diskStepDowns = 0;
         backoffUntil = Long.MIN_VALUE;
         suspension = null;
         rejection = null;
@@ -134,6 +140,35 @@ final class ElectionState {
     @Nullable
     String rejectionReason() {
         return rejection;
+    }
+
+    /** Whether a disk with this wait is slow, but cannot be taken for hung yet. */
+    boolean isWorthAwaiting(long diskWaitNanos) {
+        long limit = context.settings.timings().diskStall().toNanos();
+        return diskWaitNanos > limit / 2 && diskWaitNanos <= SLOW_DISK_LIMITS * limit;
+    }
+
+    /** Records the wait of a completed write, or one that this peer's leader reports. */
+    void recordDiskWait(long nanos) {
+        if (isWorthAwaiting(nanos)) {
+            slowDisksUntil = context.protocolNanos
+                    + SLOW_DISK_LIMITS * context.settings.timings().diskStall().toNanos();
+        }
+    }
+
+    void recordDiskStepDown() {
+        recordTimeout();
+        diskStepDowns++;
+    }
+
+    /**
+     * For how many disk stall limits a prospective leader tolerates a stall. It writes before its followers do, so only
+     * earlier writes can suggest that their disks are just as slow.
+     */
+    int diskStallMultiplier() {
+        return context.protocolNanos < slowDisksUntil
+                ? LeaderDiskCheck.SLOW_FSYNC_LIMITS * Math.max(1, diskStepDowns)
+                : timeoutMultiplier();
     }
 
     /** Records that this peer transferred leadership because its disk stalled. */

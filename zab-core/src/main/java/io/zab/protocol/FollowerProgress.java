@@ -59,6 +59,10 @@ final class FollowerProgress {
     long lastHeard;
     /** The age of the follower's oldest pending disk operation, as last reported. */
     long diskWaitNanos;
+    /** The longest recent {@link #diskWaitNanos}. A slow disk reports no wait between two writes. */
+    long diskWaitPeakNanos;
+
+    private long diskWaitPeakUntil;
 
     /** Forwarded requests that are not yet batched. They are only ever dropped together, with the session (rule A4). */
     final ArrayDeque<RequestBlock> forwarded = new ArrayDeque<>();
@@ -133,6 +137,15 @@ final class FollowerProgress {
         match = Zxid.max(match, zxid);
         if (sender != null) {
             sender.onAcknowledged(zxid);
+        }
+    }
+
+    void recordDiskWait(long nanos, long now, PeerSettings.Timings timings) {
+        diskWaitNanos = nanos;
+        diskWaitPeakNanos = now - diskWaitPeakUntil > 0 ? nanos : Math.max(diskWaitPeakNanos, nanos);
+        if (nanos >= diskWaitPeakNanos / LeaderDiskCheck.FASTER_FACTOR) {
+            diskWaitPeakUntil = now
+                    + LeaderDiskCheck.SLOW_FSYNC_LIMITS * timings.diskStall().toNanos();
         }
     }
 

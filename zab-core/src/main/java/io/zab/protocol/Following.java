@@ -35,6 +35,7 @@ final class Following extends PeerRole {
     /** The epoch in the leader's notification, or 0 if it had not chosen one yet. */
     private long notifiedEpoch;
 
+    /** When the wait for an epoch began, or was last extended. */
     private long since;
     /**
      * When the last message of this session arrived. Link activity is not enough, because a leader keeps sending pings
@@ -121,6 +122,12 @@ final class Following extends PeerRole {
         }
         if (message instanceof Message.Reject reject && reject.session() == session) {
             return onReject(reject);
+        }
+        if (message instanceof Message.Heartbeat heartbeat && heartbeat.session() == session) {
+            context.election.recordDiskWait(heartbeat.diskWaitNanos());
+            if (context.election.isWorthAwaiting(heartbeat.diskWaitNanos())) {
+                since = context.protocolNanos; // The offer of an epoch waits for the leader's disk.
+            }
         }
         boolean current = phase != Phase.DISCOVERY
                 && message instanceof Message.InSession in

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Packs the leader's own requests and forwarded requests into batches. Requests that accumulate while the disks are
  * busy share a batch. Peers are served round-robin, one block at a time, so that none starves.
  *
- * <p>Batching pauses while too many bytes are not yet durable, committed or applied, or while the leader's disk is
- * slow. Credit and permits then apply backpressure to the senders.
+ * <p>Batching pauses while too many bytes are not yet durable, committed or applied. Credit and permits then
+ * apply backpressure to the senders.
  */
 final class LeaderBatcher {
     private final PeerContext context;
@@ -35,22 +35,11 @@ final class LeaderBatcher {
         return context.history.last().counter() > limits.epochRecordsMax();
     }
 
-    /**
-     * Whether the oldest pending write has waited for half the disk stall limit. One fsync covers the whole queue, so
-     * appending to a slow disk lengthens its next fsync and could push it past the limit. Under load, every leader
-     * would then step down.
-     */
-    private boolean isDiskSlow() {
-        long limit = context.settings.timings().diskStall().toNanos();
-        return context.history.oldestPendingNanos(context.protocolNanos) > limit / 2;
-    }
-
     /** The next batch, or null if no request is waiting or batching is paused. */
     @Nullable
     Batch takeBatch(long leaderTimeMillis) {
         if (epochIsExhausted()
                 || context.history.undurableBytes() >= limits.undurableTailBytes()
-                || isDiskSlow()
                 || uncommittedBytes >= limits.uncommittedBytes()
                 || context.feed.isBehind()) {
             return null;

@@ -23,10 +23,8 @@ final class Leading extends PeerRole {
     private final Discovery discovery;
     private final LeaderReplication replication;
     private final Synchronisation synchronisation;
+    private final LeaderDiskCheck diskCheck;
     private final boolean isSuccessor;
-
-    /** An established leader steps down once its disk has stalled for this multiple of the disk stall limit. */
-    private int diskStallMultiplier = 2;
 
     /** Null until a quorum holds the epoch record. */
     private @Nullable Broadcast broadcast;
@@ -50,6 +48,7 @@ final class Leading extends PeerRole {
         discovery = new Discovery(context, followers, rollbackCheck);
         replication = new LeaderReplication(context, followers);
         synchronisation = new Synchronisation(context, followers, replication);
+        diskCheck = new LeaderDiskCheck(context, followers);
     }
 
     @Override
@@ -314,8 +313,6 @@ final class Leading extends PeerRole {
     }
 
     private void establish() {
-        // Tolerate at least the disk latency that establishment needed, or every write would depose the leader.
-        diskStallMultiplier = Math.max(diskStallMultiplier, context.election.timeoutMultiplier());
         broadcast = new Broadcast(context, followers, replication, discovery.epoch());
         synchronisation.end();
         if (isSuccessor) {
@@ -344,12 +341,27 @@ final class Leading extends PeerRole {
     // ---- broadcast
 
     private Transition onHeartbeatAck(FollowerProgress session, Message.HeartbeatAck ack) {
-        session.diskWaitNanos = ack.diskWaitNanos();
+        session.recordDiskWait(ack.diskWaitNanos(), context.protocolNanos, context.settings.timings());
+        if (!established() && followers.countsInDiscovery(session)) {
+            awaitSlowDisk(session, ack.diskWaitNanos());
+        }
         session.heartbeatAnswered = Math.max(session.heartbeatAnswered, ack.sequence());
         if (broadcast != null && !followers.isObserver(session)) {
             broadcast.onHeartbeatReply();
         }
         return Transition.STAY;
+    }
+
+    /** Restarts the phase's timeout while a slow disk is at work. Another attempt would need the same fsyncs again. */
+    private void awaitSlowDisk(FollowerProgress session, long waitNanos) {
+        if (!context.election.isWorthAwaiting(waitNanos)) {
+            return;
+        }
+        if (synchronisation.hasBegun()) {
+            synchronisation.recordProgressOf(session);
+        } else {
+            discovery.awaitDiskOf(session);
+        }
     }
 
     @Override
@@ -374,22 +386,17 @@ final class Leading extends PeerRole {
 
     /** Steps down if this leader can no longer lead. */
     private Transition checkLeadership() {
-        PeerSettings.Timings timings = context.settings.timings();
-        long stalled = context.diskStalledNanos();
-        // An established leader tries a transfer first. This limit applies if it finds no suitable target.
-        int multiplier = established() ? diskStallMultiplier : context.election.timeoutMultiplier();
-        if (stalled > multiplier * timings.diskStall().toNanos()) {
-            context.election.recordTimeout();
-            context.effects.mark(Mark.STEPPED_DOWN_FOR_ITS_DISK);
-            return Transition.look(
-                    context,
-                    Reason.DISK_STALLED,
-                    "disk stalled: no pending operation completed in " + stalled / 1_000_000 + " ms");
+        Transition stalled = broadcast == null
+                ? diskCheck.checkProspective()
+                : diskCheck.checkEstablished(broadcast.leaderTransfer());
+        if (!stalled.stays()) {
+            return stalled;
         }
         if (broadcast != null) {
             Transition next = discovery.checkRollbacksIfVotersChanged();
             return next.stays() ? broadcast.checkLeadership() : next;
         }
+        awaitSlowDisk(followers.own(), context.diskWaitNanos());
         return synchronisation.hasBegun() ? synchronisation.checkTimeout() : discovery.checkTimeout();
     }
 

@@ -309,6 +309,7 @@ public final class Peer {
 
     /** Reports that all log operations up to {@code number} are durable. */
     public void stored(long number) {
+        context.election.recordDiskWait(context.diskWaitNanos());
         context.history.onStored(number, context.protocolNanos);
         context.feed.onStored(number);
         context.gate.releaseThrough(number);

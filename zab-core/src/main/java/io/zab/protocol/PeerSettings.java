@@ -83,9 +83,7 @@ public record PeerSettings(
      * @param syncTimeout how long synchronisation may make no progress
      * @param finalizeWait how long a candidate waits for a better vote when a quorum agrees but other connected peers
      *     do not
-     * @param diskStall how long the leader's disk may complete no pending operation. The leader then transfers
-     *     leadership, and steps down after twice this time. It stops proposing once its oldest write has waited for
-     *     half this time
+     * @param diskStall how long a disk may complete no pending operation before it counts as stalled
      * @param handOver how long a transfer target has to catch up, and then again to take over
      */
     public record Timings(

@@ -5,6 +5,7 @@ import static io.zab.protocol.OnePeer.promise;
 import static io.zab.protocol.OnePeer.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Reason;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.Message;
@@ -23,7 +24,7 @@ class LeaderBatcherTest {
     private long sequence;
 
     LeaderBatcherTest() {
-        peer.established(range("1:5"), 1, 2).durable().ops.clear();
+        peer.withEmptyReads().established(range("1:5"), 1, 2).durable().ops.clear();
     }
 
     private void forward(int from, int records, int payloadBytes) {
@@ -110,20 +111,28 @@ class LeaderBatcherTest {
         assertThat(proposed()).hasSize(8);
     }
 
-    /** The disk stall limit is one second. */
     @Test
-    void pausesAtHalfTheDiskStallLimit() {
-        // Regression, found by the simulator: under a burst, a slow disk counted as stalled and each leader in turn
-        // stepped down.
+    void keepsProposingWhileItsOwnDiskIsSlow() {
         forward(1, 1, 100);
         peer.round(1);
         assertThat(proposed()).hasSize(1);
         peer.pass(520, 1, 2);
         forward(1, 1, 100);
         peer.round(1);
-        assertThat(proposed()).hasSize(1);
-        peer.durable().round(1);
         assertThat(proposed()).hasSize(2);
+    }
+
+    @Test
+    void stalledLeaderWithAFullTailGivesWayWithinTwoLimits() {
+        for (int i = 0; i < 10; i++) {
+            forward(1, 1, 800);
+        }
+        for (int i = 0; i < 205; i++) {
+            peer.receive(1, new Message.HeartbeatAck(1, 2, i, 0))
+                    .receive(2, new Message.HeartbeatAck(2, 2, i, 0))
+                    .round(10);
+        }
+        assertThat(peer.reasons).last().isEqualTo(Reason.DISK_STALLED);
     }
 
     @Test

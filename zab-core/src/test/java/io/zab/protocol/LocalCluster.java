@@ -23,6 +23,7 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ final class LocalCluster {
     private long links;
     private int starts;
     boolean disksPaused;
+    int roundMillis = 1;
 
     LocalCluster(int size) {
         this(size, 1);
@@ -138,7 +140,7 @@ final class LocalCluster {
     }
 
     private void round() {
-        now += MS;
+        now += roundMillis * MS;
         nodes.values().forEach(node -> node.peer.tick(now, now / MS));
         for (int i = network.size(); i > 0; i--) {
             network.removeFirst().run();
@@ -201,7 +203,12 @@ final class LocalCluster {
         private long storedThrough;
         private long lastSubmitted;
 
+        private long syncingThrough;
+        private long syncedAt;
+
         boolean diskPaused;
+        /** The duration of each fsync. It covers the operations that were submitted before it began. */
+        IntSupplier fsyncMillis = () -> 0;
 
         Node(PeerSettings settings, LocalDisk disk) {
             this.id = settings.self();
@@ -235,8 +242,15 @@ final class LocalCluster {
             for (int i = work.size(); i > 0; i--) {
                 work.removeFirst().run();
             }
-            if (!disksPaused && !diskPaused && storedThrough < lastSubmitted) {
-                storedThrough = lastSubmitted;
+            if (disksPaused || diskPaused || storedThrough == lastSubmitted) {
+                return;
+            }
+            if (syncingThrough == storedThrough) {
+                syncingThrough = lastSubmitted;
+                syncedAt = now + fsyncMillis.getAsInt() * MS;
+            }
+            if (now >= syncedAt) {
+                storedThrough = syncingThrough;
                 peer.stored(storedThrough);
             }
         }

@@ -5,11 +5,11 @@ import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 
 /**
- * Reports a node as not ready while its disk is stalled. A stalled leader transfers leadership. A stalled follower
- * still answers heartbeats, so it would otherwise look healthy while it acknowledges nothing. Protocol thread.
+ * Reports a node as not ready while its disk is stalled. It still sends and answers heartbeats, so it would
+ * otherwise look healthy while it acknowledges nothing. Protocol thread.
  */
 public final class DiskStallMonitor {
-    /** A multiple of the leader's stall timeout, so that a leader has had time to transfer leadership first. */
+    /** A multiple of the disk stall limit, so that a node with a slow but working disk stays ready. */
     private static final int TIMEOUT_MULTIPLIER = 5;
 
     private final long timeoutNanos;
@@ -21,7 +21,7 @@ public final class DiskStallMonitor {
     /**
      * Creates a monitor.
      *
-     * @param diskStall the stall after which a leader transfers leadership
+     * @param diskStall the disk stall limit
      * @param heartbeat a longer gap between two checks counts as a process pause, not a disk stall
      */
     public DiskStallMonitor(Duration diskStall, Duration heartbeat) {

@@ -117,7 +117,7 @@ class MembersPageTest {
         start("2", voter(2, ALL));
         start("3", voter(3, ALL));
         VoterChange grow = VoterChange.create().add(2, 3).settingsUpdated();
-        // Even a single voter steps down if its disk stalls, and it shares that disk with 50 observers.
+        // A change waits while the leader's disk is slow, and it shares that disk with 50 observers.
         RawClient.await(
                 "the change succeeds",
                 () -> leader.node

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExtendsTimeouts extends PeerInvariant {
     /** The maximum timeout multiplier. */
-    static final int MULTIPLIER_MAX = 4;
+    private static final int MULTIPLIER_MAX = 4;
 
     private int timeoutMultiplier = 1;
     private int promises;

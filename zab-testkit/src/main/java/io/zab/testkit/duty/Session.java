@@ -15,6 +15,7 @@ final class Session {
     Message.@Nullable AckEpoch promise;
     Zxid acknowledged = Zxid.NONE;
     long diskWaitNanos;
+    long diskWaitMaxNanos;
     /** The time of the leader's last heartbeat, or the start of the session if there was none. */
     long heartbeatAt;
     /** Why the leader ended the session, or null. */
@@ -38,6 +39,7 @@ final class Session {
             acknowledged = Zxid.max(acknowledged, ack.durable());
         } else if (message instanceof Message.HeartbeatAck ack) {
             diskWaitNanos = ack.diskWaitNanos();
+            diskWaitMaxNanos = Math.max(diskWaitMaxNanos, diskWaitNanos);
         } else if (message instanceof Message.AckEpoch ack) {
             promise = ack;
         }
