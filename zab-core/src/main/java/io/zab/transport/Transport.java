@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *       its listener and logs it with a rate limit.
  *   <li>If a linked peer sends a hello from a different process (boot id), the transport pings the old process. If that
  *       responds, the new one is refused as a second process with the same id. Otherwise the new link replaces the old
- *       one.
+ *       one. A transport may also prefer the process whose {@link LinkListener#claim} shows that the cluster uses it.
  *   <li>A received message equals the sent one. Within a JVM, bytes are passed by reference and never modified.
  *   <li>Closing the endpoint or the transport leaves no thread or socket behind.
  * </ul>

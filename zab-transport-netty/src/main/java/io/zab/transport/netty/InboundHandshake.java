@@ -67,6 +67,10 @@ final class InboundHandshake implements Phase {
         return encoded.getNumber();
     }
 
+    ProcessRank rank() {
+        return ProcessRank.of(encoded.getClaim());
+    }
+
     @Override
     public void preface(int min, int max) {
         Connection open = open();
@@ -83,7 +87,7 @@ final class InboundHandshake implements Phase {
         }
         if (frame.hasHello() && theirs == null) {
             onHello(frame.getHello());
-        } else if (frame.hasReady() && answered) {
+        } else if (frame.hasReady() && answered && connector != null) {
             onReady();
         } else if (frame.hasRefusal() && answered) {
             onRefusal(frame.getRefusal());
@@ -149,6 +153,12 @@ final class InboundHandshake implements Phase {
             if (known != null) {
                 known.dialNow();
             }
+            return;
+        }
+        if (encoded.getDialled() != 0 && encoded.getDialled() != own.peer().value()) {
+            // The reply shows the caller which peer it has reached, and the caller then refuses.
+            connector = null;
+            accept();
             return;
         }
         connector = endpoint.connectors().getOrAdd(peer);

@@ -50,8 +50,6 @@ final class Link implements Phase {
 
     private static final Wire.Frame PING =
             Wire.Frame.newBuilder().setPing(Wire.Ping.getDefaultInstance()).build();
-    private static final Wire.Frame PONG =
-            Wire.Frame.newBuilder().setPong(Wire.Pong.getDefaultInstance()).build();
 
     /** Receives the result of a ping. */
     interface PingCallback {
@@ -67,6 +65,9 @@ final class Link implements Phase {
 
     /** Whether the other side reads notes. Set before the link is published. */
     boolean takesNotes;
+
+    /** The other side's rank at its last pong. Confined to the event loop. */
+    ProcessRank rank = ProcessRank.EMPTY;
 
     final long upSinceNanos = System.nanoTime();
 
@@ -216,7 +217,7 @@ final class Link implements Phase {
                 written = pongOwed;
                 if (pongOwed) {
                     pongOwed = false;
-                    connection.send(PONG);
+                    connection.send(connector.pong());
                 }
                 Wire.Frame addresses = addressesOwed;
                 if (addresses != null) {
@@ -316,6 +317,7 @@ final class Link implements Phase {
                 } else if (frame.getPong().hasNote()) {
                     connector.note(this, frame.getPong().getNote().toByteArray());
                 } else {
+                    rank = rank.after(frame.getPong());
                     completePings(true);
                 }
             }

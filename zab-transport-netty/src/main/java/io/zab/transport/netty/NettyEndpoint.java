@@ -364,6 +364,7 @@ final class NettyEndpoint implements Endpoint {
                 : Math.max(DIAL_ONLY_QUEUE_BYTES_MIN, transport.queueBytesMax() / DIAL_ONLY_QUEUE_DIVISOR);
         Link link = new Link(connector, ++linkNumbers, mine, theirs, encoded.getNumber(), connection, queueBytes);
         link.takesNotes = encoded.getNotes();
+        link.rank = ProcessRank.of(encoded.getClaim());
         connection.become(link, (int) Math.min(1 << 30, RAW_BYTES_MAX + 2L * mine.payloadBytesMax()));
         connector.linkUp(link);
         links.put(connector.peer, link);

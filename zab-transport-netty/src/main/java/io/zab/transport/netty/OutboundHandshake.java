@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -175,7 +176,21 @@ final class OutboundHandshake implements Phase {
         connected.sendPreface(endpoint.level());
         Hello hello = endpoint.hello();
         mine = hello;
-        connected.send(endpoint.encode(hello));
+        Wire.Hello.Builder encoded =
+                endpoint.encode(hello).getHello().toBuilder().setDialled(connector.peer.value());
+        if (endpoint.connectors().all().stream().anyMatch(this::isLinkedAtThisAddress)) {
+            // A node of 0.3.0 ignores the dialled id. It keeps its link to this peer only if the hello looks stale.
+            encoded.setNumber(0);
+        }
+        connected.send(Wire.Frame.newBuilder().setHello(encoded).build());
+    }
+
+    private boolean isLinkedAtThisAddress(PeerConnector other) {
+        Link link = other.link();
+        return link != null
+                && Stream.of(other.addresses.newest(), endpoint.addressHints().observed(link))
+                        .anyMatch(known ->
+                                known != null && wentTo(new PeerAddress(connector.peer, known.host(), known.port())));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 import java.util.List;
@@ -19,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Of two concurrent handshakes, the one started by the higher id continues.
- *   <li>A hello means that its sender has no link. It therefore breaks an existing link to the same process, unless the
- *       hello is older than that link.
- *   <li>A hello from a different process breaks the link only if the old process no longer responds. Otherwise the new
- *       process is refused.
+ *   <li>A hello means that its sender has no link. It therefore replaces an existing link to the same process, unless
+ *       the hello is older than that link. The old link lasts until the sender has checked which peer it reached.
+ *   <li>A hello from a different process replaces the link only if the old process no longer responds, or has a lower
+ *       {@link ProcessRank}. Otherwise the new process is refused.
  *   <li>A listening peer takes its id over from a dial-only peer at once.
  * </ul>
  *
@@ -185,7 +186,6 @@ final class PeerConnector {
             if (caller.helloNumber() <= old.helloNumber) {
                 caller.refuse(Wire.Refusal.Kind.CROSSED, "this hello is older than the link");
             } else {
-                old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost the link and is reconnecting");
                 decide(caller);
             }
         } else if (!old.theirs.listens() && caller.theirs().listens()) {
@@ -197,8 +197,10 @@ final class PeerConnector {
                     // The new process gave up. Leave the old link to the idle check.
                     return;
                 }
-                if (alive) {
-                    caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcessReason(old, caller));
+                if (alive && caller.rank().compareTo(old.rank) > 0) {
+                    decide(caller);
+                } else if (alive) {
+                    caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcessReason(old.theirs, caller.theirs()));
                 } else {
                     old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
                     // The old link may have gone down earlier, and another may have come up since.
@@ -219,9 +221,9 @@ final class PeerConnector {
                 TimeUnit.MILLISECONDS.toNanos(endpoint.connectMillis()) / 2);
     }
 
-    private String secondProcessReason(Link old, InboundHandshake caller) {
-        return "process " + old.theirs.opening().boot() + " with the id " + peer + " is alive and linked; process "
-                + caller.theirs().opening().boot()
+    private String secondProcessReason(Hello kept, Hello second) {
+        return "process " + kept.opening().boot() + " with the id " + peer + " is alive and linked; process "
+                + second.opening().boot()
                 + " is a second one. Two peers must never share an id: correct id(...), or stop one of them";
     }
 
@@ -266,6 +268,13 @@ final class PeerConnector {
     // ---- The link
 
     void linkUp(Link up) {
+        Link old = link;
+        if (old != null
+                && old.theirs.opening().boot().equals(up.theirs.opening().boot())) {
+            old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost the link and is reconnecting");
+        } else if (old != null) {
+            old.breakAs(LinkLoss.REPLACED, secondProcessReason(up.theirs, old.theirs));
+        }
         if (redial != null) {
             redial.cancel(false);
             redial = null;
@@ -281,6 +290,10 @@ final class PeerConnector {
     @Nullable
     Link link() {
         return link;
+    }
+
+    Wire.Frame pong() {
+        return HelloCodec.pong(endpoint.listener().claim());
     }
 
     void heard(Link from) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.message.ClusterClaim;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.TestPeer;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a second connection that claims to be peer 1 while peer 2 is already linked to peer 1. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -187,6 +192,68 @@ class SecondProcessTest {
             assertThat(two.next(LinkEvent.Down.class).detail()).contains("has lost the link");
             two.next(LinkEvent.Up.class);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aCallerThatWantedAnotherPeerKeepsItsLink(int dialled) throws Exception {
+        two.hello(longTimeoutHello());
+        Hello hello = hello(1);
+        try (RawPeer linked = new RawPeer(address);
+                RawPeer misdirected = new RawPeer(address)) {
+            linked.link(hello, 1);
+            two.link(1);
+
+            Wire.Frame.Builder frame = HelloCodec.encode(hello, 2).toBuilder();
+            frame.setHello(frame.getHello().toBuilder().setDialled(dialled));
+            misdirected.preface(1, 2).send(frame.build()).readPreface();
+            assertThat(misdirected.read().getHello().getPeer()).isEqualTo(2);
+            misdirected
+                    .send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, "expected peer 3"))
+                    .bytesUntilClosed();
+
+            assertThat(two.all(LinkEvent.Down.class)).isEmpty();
+        }
+    }
+
+    /** A rank that is left out stands for a node of 0.3.0, whose pong has no claim. */
+    @ParameterizedTest
+    @CsvSource({
+        "EMPTY, SERVING, true",
+        "EMPTY, JOINED, true",
+        "JOINED, SERVING, true",
+        ", SERVING, true",
+        ", JOINED, false",
+        "EMPTY, EMPTY, false",
+        "JOINED, JOINED, false",
+        "SERVING, JOINED, false",
+        "SERVING, SERVING, false"
+    })
+    void onlyAProcessOfHigherRankReplacesALiveOne(ProcessRank linked, ProcessRank caller, boolean replaces)
+            throws Exception {
+        two.hello(longTimeoutHello());
+        try (RawPeer old = new RawPeer(address);
+                RawPeer next = new RawPeer(address)) {
+            old.link(hello(1), 1);
+            long oldLink = two.link(1);
+
+            next.preface(1, 2).send(HelloCodec.encode(hello(1), 1, "", claim(caller)));
+            assertThat(old.read().hasPing()).isTrue();
+            old.send(HelloCodec.pong(linked == null ? null : claim(linked)));
+            next.readPreface();
+
+            assertThat(next.read().hasHello()).isEqualTo(replaces);
+            assertThat(two.all(LinkEvent.Down.class)).isEmpty();
+            if (replaces) {
+                next.ready();
+                assertThat(two.next(LinkEvent.Down.class).loss()).isEqualTo(LinkLoss.REPLACED);
+                assertThat(two.link(1)).isNotEqualTo(oldLink);
+            }
+        }
+    }
+
+    private static ClusterClaim claim(ProcessRank rank) {
+        return new ClusterClaim(rank == ProcessRank.SERVING, false, false, true, rank == ProcessRank.EMPTY ? 0 : 4);
     }
 
     @Test

@@ -62,14 +62,27 @@ public final class HelloCodec {
         Wire.Hello.Builder out =
                 encode(hello, number).getHello().toBuilder().setAddress(address).setNotes(true);
         if (claim != null) {
-            out.setClaim(Wire.Claim.newBuilder()
-                    .setServing(claim.serving())
-                    .setSoleVoter(claim.soleVoter())
-                    .setRestored(claim.restored())
-                    .setUsed(claim.used())
-                    .setEpoch(claim.epoch()));
+            out.setClaim(encode(claim));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
+    }
+
+    private static Wire.Claim encode(ClusterClaim claim) {
+        return Wire.Claim.newBuilder()
+                .setServing(claim.serving())
+                .setSoleVoter(claim.soleVoter())
+                .setRestored(claim.restored())
+                .setUsed(claim.used())
+                .setEpoch(claim.epoch())
+                .build();
+    }
+
+    public static Wire.Frame pong(@Nullable ClusterClaim claim) {
+        Wire.Pong.Builder out = Wire.Pong.newBuilder();
+        if (claim != null) {
+            out.setClaim(encode(claim));
+        }
+        return Wire.Frame.newBuilder().setPong(out).build();
     }
 
     public static Wire.Frame note(byte[] note) {
