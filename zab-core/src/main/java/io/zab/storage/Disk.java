@@ -53,6 +53,17 @@ public interface Disk extends AutoCloseable {
     /** Deletes a file, if it exists. */
     void delete(String name) throws IOException;
 
+    /**
+     * Deletes a file that recovery does not need, or postpones that while another program has it open. Creating a file
+     * under this name cancels the deletion.
+     */
+    default void discard(String name) throws IOException {
+        delete(name);
+    }
+
+    /** Retries the deletions that {@link #discard} has postponed. */
+    default void retryDiscards() throws IOException {}
+
     /** Fsyncs a folder, making its entries durable. {@code ""} is the data directory itself. */
     void syncDirectory(String folder) throws IOException;
 

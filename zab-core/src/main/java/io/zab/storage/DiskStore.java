@@ -183,6 +183,7 @@ public final class DiskStore implements Store {
     public void reviewSpares(boolean diskHasSpace) throws IOException {
         requireNotFailed();
         try {
+            disk.retryDiscards();
             spares.onSecond(diskHasSpace);
         } catch (IOException | RuntimeException | Error e) {
             fail(e);

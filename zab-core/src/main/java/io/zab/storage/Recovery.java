@@ -306,13 +306,18 @@ final class Recovery {
     private void deleteLeftovers(Meta meta, List<String> leftoverSegments) throws IOException {
         for (String path : leftoverSegments) {
             disk.mark(StorageMark.LEFTOVER_SEGMENT_DELETED);
-            disk.delete(path);
+            SegmentName name = SegmentName.parse(path.substring(SegmentName.FOLDER.length() + 1));
+            if (name != null && name.generation() > meta.generation()) {
+                disk.delete(path); // It would become a part of the log when its generation is used again.
+            } else {
+                disk.discard(path);
+            }
         }
         for (String name : disk.list(Snapshots.FOLDER)) {
             Zxid zxid = Snapshots.parse(name);
             if (Snapshots.isTemporary(name) || zxid != null && zxid.isAfter(meta.base())) {
                 disk.mark(StorageMark.LEFTOVER_SNAPSHOT_DELETED);
-                disk.delete(Snapshots.FOLDER + "/" + name);
+                disk.discard(Snapshots.FOLDER + "/" + name);
             }
         }
     }

@@ -5,15 +5,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * Classifies the log's files using their names and {@code meta}.
  *
  * @param segments the files that may hold data, in history order
- * @param leftovers unused spares, and files left by a change that crashed just before or just after its commit point,
- *     the meta write
+ * @param leftovers unused spares, files left by a change that crashed just before or just after its commit point, the
+ *     meta write, and obsolete segments whose deletion was postponed, or undone by copying the directory twice
  */
 record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
+    private static final int WINDOW_BYTES = 128 * 1024;
+
     /**
      * Lists and classifies the segment files.
      *
@@ -49,8 +53,59 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
             }
         }
         segments.sort(Comparator.comparing(SegmentName::start).thenComparing(SegmentName::generation));
-        checkComplete(disk, segments, meta);
-        return new SegmentChain(segments, leftovers);
+        List<SegmentName> current = withoutTruncated(segments);
+        checkComplete(disk, current, meta);
+        List<SegmentName> chain = current.subList(firstAfterGap(disk, current, meta.base()), current.size());
+        segments.removeAll(Set.copyOf(chain));
+        segments.forEach(segment -> leftovers.add(segment.path()));
+        leftovers.sort(null);
+        return new SegmentChain(chain, leftovers);
+    }
+
+    /** Leaves out each segment that starts at or after one of a later generation. */
+    private static List<SegmentName> withoutTruncated(List<SegmentName> sorted) {
+        List<SegmentName> kept = new ArrayList<>();
+        long generation = 0;
+        for (SegmentName segment : sorted) {
+            if (segment.generation() > generation) {
+                generation = segment.generation();
+                kept.removeIf(older -> older.start().equals(segment.start()));
+            }
+            if (segment.generation() == generation) {
+                kept.add(segment);
+            }
+        }
+        return kept;
+    }
+
+    /** Returns the index of the segment after the last gap that the snapshot at {@code base} covers, or 0. */
+    private static int firstAfterGap(Disk disk, List<SegmentName> sorted, Zxid base) throws IOException {
+        for (int i = sorted.size() - 1; i > 0; i--) {
+            Zxid start = sorted.get(i).start();
+            if (!start.isAfter(base) && misses(disk, sorted.get(i - 1), start)) {
+                return i;
+            }
+        }
+        return 0;
+    }
+
+    /** Whether a segment ends before {@code next}, or diverges from it. Corruption is left to {@link LogScan}. */
+    private static boolean misses(Disk disk, SegmentName name, Zxid next) throws IOException {
+        try (DiskFile file = disk.open(name.path(), false)) {
+            FileWindow window = new FileWindow(file, WINDOW_BYTES);
+            long end = 0;
+            for (long at = Groups.nextHeader(window, 0, name); at >= 0; at = Groups.nextHeader(window, end, name)) {
+                GroupHeader header = Objects.requireNonNull(Groups.headerAt(window, at, name));
+                if (!header.last().isBefore(next)) {
+                    return Groups.read(name.path(), window, at, header, header.last()).stream()
+                            .noneMatch(placed -> placed.batch().last().equals(next));
+                }
+                end = GroupHeader.align(at + GroupHeader.BYTES + Math.max(0, header.length()));
+            }
+            return Groups.endAt(window, end, name);
+        } catch (Corruption e) {
+            return false;
+        }
     }
 
     /** Checks that the files that {@code meta} names exist, and that no two segments have the same start. */

@@ -141,7 +141,7 @@ final class SegmentedLog implements AutoCloseable {
      * Creates an empty segment with a durable name. Its content is ignored until {@code meta} refers to it. After that,
      * {@link #roll}, {@link #replaceTail} or {@link #replaceAll} starts using it.
      *
-     * <p>The folder sync also makes earlier deletions durable, so no file of an older generation can reappear.
+     * <p>The folder sync also makes earlier deletions durable, so no file of an abandoned generation can reappear.
      */
     Segment prepare(SegmentName name) throws IOException {
         return prepare(name, disk.open(name.path(), true));
@@ -257,7 +257,7 @@ final class SegmentedLog implements AutoCloseable {
     private void remove(Segment segment) throws IOException {
         segments.remove(segment);
         segment.close();
-        disk.delete(segment.path());
+        disk.discard(segment.path());
     }
 
     private void syncFolder() throws IOException {

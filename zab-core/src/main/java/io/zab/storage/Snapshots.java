@@ -145,7 +145,7 @@ final class Snapshots implements AutoCloseable {
      */
     synchronized void discardWritten(Zxid zxid) throws IOException {
         if (!closed) {
-            disk.delete(writtenPath(zxid));
+            disk.discard(writtenPath(zxid));
         }
     }
 
@@ -203,7 +203,7 @@ final class Snapshots implements AutoCloseable {
         opened.remove(zxid);
         entry.file.close();
         if (retired.remove(zxid)) {
-            disk.delete(path(zxid));
+            disk.discard(path(zxid));
         }
     }
 
@@ -233,7 +233,7 @@ final class Snapshots implements AutoCloseable {
                 if (opened.containsKey(zxid)) {
                     retired.add(zxid);
                 } else {
-                    disk.delete(path(zxid));
+                    disk.discard(path(zxid));
                 }
             }
         }
@@ -244,7 +244,7 @@ final class Snapshots implements AutoCloseable {
         if (receiving != null) {
             disk.mark(StorageMark.HALF_A_SNAPSHOT_DROPPED);
             receiving.file.close();
-            disk.delete(receivedPath(receiving.zxid));
+            disk.discard(receivedPath(receiving.zxid));
             receiving = null;
         }
     }

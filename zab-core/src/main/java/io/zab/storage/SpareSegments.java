@@ -123,7 +123,7 @@ final class SpareSegments implements AutoCloseable {
             if (wanted && kept < SPARES_MAX && disk.canRecycle(path)) {
                 keep(path);
             } else {
-                disk.delete(path);
+                disk.discard(path);
                 syncFolder();
             }
         });
@@ -227,7 +227,7 @@ final class SpareSegments implements AutoCloseable {
         boolean deleted = false;
         for (Long salt = waiting.poll(); salt != null; salt = waiting.poll()) {
             deleted |= disk.exists(SegmentName.sparePath(salt));
-            disk.delete(SegmentName.sparePath(salt));
+            disk.discard(SegmentName.sparePath(salt));
         }
         if (deleted) {
             disk.mark(StorageMark.SPARES_FREED);

@@ -76,9 +76,8 @@ class SnapshotTest {
         store.perform(new StoreOp.PublishSnapshot(zxid, keepFrom));
     }
 
-    /** Segments are deleted durably one at a time, so a power loss cannot leave a gap. */
     @Test
-    void gapInLogBeforeSnapshotIsCorruption() throws IOException {
+    void gapInLogIsCorruptionUnlessTheSnapshotCoversIt() throws IOException {
         CrashingDisk holed = new CrashingDisk();
         try (DiskStore store = Histories.open(holed, 1024)) {
             promise(store, 1);
@@ -89,8 +88,18 @@ class SnapshotTest {
             publish(store, z(1, 8), Zxid.NONE);
         }
         assertThat(holed.list("log")).hasSize(4);
-        holed.delete("log/" + holed.list("log").get(1));
-        Quarantined.checkAtStart(holed, 1024, "a hole below the snapshot");
+        List<String> names = holed.list("log");
+        CrashingDisk needed = holed.afterKill();
+        needed.delete("log/" + names.get(3));
+        Quarantined.checkAtStart(needed, 1024, "a hole above the snapshot");
+
+        holed.delete("log/" + names.get(1));
+        try (DiskStore store = Histories.reopen(holed, 1024)) {
+            assertThat(store.recovered().range().base())
+                    .isEqualTo(SegmentName.parse(names.get(2)).start());
+            assertThat(store.recovered().range().last()).isEqualTo(z(1, 11));
+        }
+        assertThat(holed.list("log")).doesNotContain(names.get(0));
     }
 
     @Test

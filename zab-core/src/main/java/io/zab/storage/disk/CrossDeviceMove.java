@@ -1,14 +1,11 @@
 package io.zab.storage.disk;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Moves a file into a quarantine folder on another file system, where a rename fails. A crash never loses the file.
@@ -30,15 +27,10 @@ final class CrossDeviceMove {
         String source = folderOf(from);
         String target = folderOf(to);
         if (!source.isEmpty() && isEmptyFolder(root.resolve(target)) && link(target, source)) {
-            Files.move(root.resolve(from), root.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+            disk.move(from, to);
             return;
         }
-        Path copy = root.resolve(to + ".copying");
-        Files.copy(root.resolve(from), copy, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(copy, root.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        disk.moveCopy(from, to + ".copying", to);
         disk.syncDirectory(target);
         disk.delete(from);
     }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileDisk implements Disk {
     static final String IDENTITY = "identity";
     private static final String LOG_FOLDER = "log";
+    private static final String SNAPSHOT_SUFFIX = ".snap";
 
     /** The folders that may be mount points, or links to other file systems. */
     private static final List<String> FOLDERS = List.of(LOG_FOLDER, "snapshots");
@@ -42,6 +43,8 @@ public final class FileDisk implements Disk {
     private final boolean readOnly;
     private final DescriptorRetry descriptors;
     private final FileRemover remover = new FileRemover();
+    private final SharingRetry sharing;
+    private final PostponedDeletions postponed;
 
     /** The file key that each name had when it was last opened. */
     private final Map<String, Object> openedKeys = new ConcurrentHashMap<>();
@@ -63,6 +66,8 @@ public final class FileDisk implements Disk {
         this.posix = root.getFileSystem().supportedFileAttributeViews().contains("posix");
         this.readOnly = readOnly;
         this.descriptors = new DescriptorRetry(this.root);
+        this.sharing = new SharingRetry(posix);
+        this.postponed = new PostponedDeletions(this.root, name -> sharing.tryOnce(() -> remove(name)));
     }
 
     /** Returns a disk that creates nothing and opens all files read-only. */
@@ -78,7 +83,8 @@ public final class FileDisk implements Disk {
     @Override
     public DiskFile openWithoutWaiting(String name, boolean create) throws IOException {
         Path path = root.resolve(name);
-        if (readOnly) {
+        // On Windows, another reader may deny write access, which a complete snapshot does not need.
+        if (readOnly || (!posix && !create && name.endsWith(SNAPSHOT_SUFFIX))) {
             return new ChannelFile(FileChannel.open(path, StandardOpenOption.READ));
         }
         DiskFile file = new ChannelFile(
@@ -115,6 +121,7 @@ public final class FileDisk implements Disk {
     }
 
     private FileChannel openOrCreate(String name) throws IOException {
+        postponed.cancel(name);
         Set<OpenOption> options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         return FileChannel.open(root.resolve(name), options, ownOnly("rw-------"));
     }
@@ -177,12 +184,16 @@ public final class FileDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
+        postponed.cancel(to);
         try {
-            Files.move(
-                    root.resolve(from),
-                    root.resolve(to),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            boolean completesSnapshot = to.endsWith(SNAPSHOT_SUFFIX) && !from.endsWith(SNAPSHOT_SUFFIX);
+            if (!completesSnapshot) {
+                move(from, to);
+            } else if (!sharing.tryFor(1, () -> moveOnce(from, to))) {
+                // A backup program can take minutes to read a snapshot. Recovery deletes an unfinished copy.
+                moveCopy(from, to + ".written", to);
+                discard(from);
+            }
         } catch (AtomicMoveNotSupportedException e) {
             new CrossDeviceMove(this, root).move(from, to);
         }
@@ -194,10 +205,54 @@ public final class FileDisk implements Disk {
         }
     }
 
+    void move(String from, String to) throws IOException {
+        sharing.run(root.resolve(from), () -> moveOnce(from, to));
+    }
+
+    private void moveOnce(String from, String to) throws IOException {
+        Files.move(
+                root.resolve(from),
+                root.resolve(to),
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Makes a durable copy of {@code from} under the name {@code copy}, and renames that. */
+    void moveCopy(String from, String copy, String to) throws IOException {
+        postponed.cancel(copy);
+        Files.copy(root.resolve(from), root.resolve(copy), StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel channel = FileChannel.open(root.resolve(copy), StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        move(copy, to);
+    }
+
     @Override
     public void delete(String name) throws IOException {
-        remover.delete(root.resolve(name), name.startsWith(LOG_FOLDER + "/"));
+        sharing.run(root.resolve(name), () -> remove(name));
+    }
+
+    @Override
+    public void discard(String name) throws IOException {
+        if (posix) {
+            remove(name);
+        } else {
+            postponed.add(name);
+        }
+    }
+
+    @Override
+    public void retryDiscards() throws IOException {
+        postponed.retry();
+    }
+
+    private void remove(String name) throws IOException {
+        remover.delete(root.resolve(name), isSegment(name));
         openedKeys.remove(name);
+    }
+
+    static boolean isSegment(String name) {
+        return name.startsWith(LOG_FOLDER + "/");
     }
 
     @Override

@@ -74,10 +74,10 @@ public final class NewFile implements AutoCloseable {
             throw exists(target);
         }
         try (FileDisk disk = new FileDisk(directory)) {
-            Files.deleteIfExists(temporary);
+            delete(temporary);
             disk.syncDirectory("");
         } catch (IOException e) {
-            Files.deleteIfExists(target);
+            delete(target);
             throw e;
         }
     }
@@ -89,13 +89,17 @@ public final class NewFile implements AutoCloseable {
         } catch (FileAlreadyExistsException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException noHardLinks) {
-            Files.move(temporary, target);
+            SharingRetry.on(temporary).run(temporary, () -> Files.move(temporary, target));
         }
+    }
+
+    private static void delete(Path file) throws IOException {
+        SharingRetry.on(file).run(file, () -> Files.deleteIfExists(file));
     }
 
     /** Deletes the temporary file, unless it was published. */
     @Override
     public void close() throws IOException {
-        Files.deleteIfExists(temporary);
+        delete(temporary);
     }
 }
