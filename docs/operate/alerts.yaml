@@ -46,5 +46,11 @@ groups:
       - alert: ZabRecipesMemoryFillingUp
         expr: max by(zab_cluster) (zab_recipes_memory_used_bytes / zab_recipes_memory_limit_bytes) > 0.8
         for: 5m
+      - alert: ZabHttpCertificateExpiring
+        expr: zab_http_certificate_expiry_seconds - time() < 7 * 86400 or zab_http_reload_failed == 1
+        for: 10m
+      - alert: ZabZookeeperCertificateExpiring
+        expr: zab_zookeeper_certificate_expiry_seconds - time() < 7 * 86400
+        for: 10m
       - alert: ZabDeadLetters
         expr: max by(zab_cluster, name) (zab_queue_depth{state="dead"}) > 0

@@ -23,6 +23,7 @@ public final class ZkMetrics implements MeterBinder, AutoCloseable {
     private record Reading(ZkStatus status, long nanos) {}
 
     private final @Nullable ZabNode node;
+    private final ZkServer server;
     private final Supplier<ZkStatus> source;
     private final LongSupplier clock;
     private final List<Meters> bindings = new ArrayList<>();
@@ -30,16 +31,21 @@ public final class ZkMetrics implements MeterBinder, AutoCloseable {
 
     /** Creates a binder whose meters have no tags, for a registry that holds one server. */
     public ZkMetrics(ZkServer server) {
-        this(null, Objects.requireNonNull(server, "server")::status, System::nanoTime);
+        this(null, Objects.requireNonNull(server, "server"), server::status, System::nanoTime);
     }
 
     /** Creates a binder whose meters have the tags of {@code node}, which runs the server. */
     public ZkMetrics(ZabNode node, ZkServer server) {
-        this(Objects.requireNonNull(node, "node"), Objects.requireNonNull(server, "server")::status, System::nanoTime);
+        this(
+                Objects.requireNonNull(node, "node"),
+                Objects.requireNonNull(server, "server"),
+                server::status,
+                System::nanoTime);
     }
 
-    ZkMetrics(@Nullable ZabNode node, Supplier<ZkStatus> source, LongSupplier clock) {
+    ZkMetrics(@Nullable ZabNode node, ZkServer server, Supplier<ZkStatus> source, LongSupplier clock) {
         this.node = node;
+        this.server = server;
         this.source = source;
         this.clock = clock;
     }
@@ -76,6 +82,13 @@ public final class ZkMetrics implements MeterBinder, AutoCloseable {
                 "seconds",
                 "Longest time to answer a request since the start",
                 () -> seconds(status().latencyMax()));
+        meters.gauge(
+                "zab.zookeeper.certificate.expiry",
+                "seconds",
+                "Unix time at which the certificate of the secure port expires",
+                () -> server.certificateExpiry()
+                        .map(expiry -> (double) expiry.getEpochSecond())
+                        .orElse(Double.NaN));
         // The gauges keep this binder reachable for the counters.
         meters.total(
                 "zab.zookeeper.packets.received",

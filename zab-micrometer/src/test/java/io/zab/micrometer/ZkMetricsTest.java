@@ -28,7 +28,7 @@ class ZkMetricsTest {
         ZkServer server = ZkServer.builder().build();
         AtomicInteger calls = new AtomicInteger();
         AtomicLong nanos = new AtomicLong();
-        new ZkMetrics(null, () -> counted(server, calls), nanos::get).bindTo(registry);
+        new ZkMetrics(null, server, () -> counted(server, calls), nanos::get).bindTo(registry);
 
         scrape();
         assertThat(calls).hasValue(1);

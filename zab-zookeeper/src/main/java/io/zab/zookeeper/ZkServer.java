@@ -5,6 +5,7 @@ import io.zab.ZabException;
 import io.zab.zookeeper.internal.runtime.ZkMount;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,6 +63,14 @@ public final class ZkServer {
     /** Returns the address with TLS, like {@link #address}. */
     public Optional<InetSocketAddress> secureAddress() {
         return server.secureAddress();
+    }
+
+    /**
+     * Returns when the certificate chain of the secure port expires, or empty without one. If the context has several
+     * keys, this is the chain that a Java client with default settings gets. The server logs warnings before that time.
+     */
+    public Optional<Instant> certificateExpiry() {
+        return server.certificateExpiry();
     }
 
     /**

@@ -72,7 +72,8 @@ public final class ZkServerBuilder {
     /**
      * Listens for clients with TLS.
      *
-     * @param context is called for each connection, so it can return renewed certificates. It must not block
+     * @param context is called for each connection and every few seconds, so it can return renewed certificates. It
+     *     must not block
      */
     public ZkServerBuilder bindSecure(String host, int port, Supplier<SSLContext> context, ClientAuth clientAuth) {
         secure = new ClientPorts.Secure(

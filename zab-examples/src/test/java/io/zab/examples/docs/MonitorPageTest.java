@@ -14,6 +14,7 @@ import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.micrometer.ZkMetrics;
 import io.zab.recipes.Coordination;
+import io.zab.server.access.ApiSecurity;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
@@ -62,6 +63,9 @@ class MonitorPageTest {
         });
         bind(cluster.node(1), cluster.get(1), REGISTRY);
         new ZkMetrics(cluster.node(1), ZkServer.builder().build()).bindTo(REGISTRY);
+        try (ApiSecurity api = new ApiSecurity(null, null, null)) {
+            api.meters(cluster.node(1).status()).bindTo(REGISTRY);
+        }
     }
 
     private static void bind(ZabNode node, Coordination zab, MeterRegistry registry) {

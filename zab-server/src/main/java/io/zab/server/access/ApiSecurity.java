@@ -1,5 +1,9 @@
 package io.zab.server.access;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.NodeStatus;
 import io.zab.server.http.Gate;
 import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
@@ -71,12 +75,36 @@ public final class ApiSecurity implements Gate, AutoCloseable {
         return tokenGate.check(request, table);
     }
 
-    /** Returns the member {@code api} of the node's status. */
-    public Map<String, @Nullable Object> status() {
-        String errors = Stream.of(
-                        certificate == null ? null : certificate.error(), tokenFile == null ? null : tokenFile.error())
+    /** Returns the meters of the certificate and the reloads, with the tags of {@code node}. */
+    public MeterBinder meters(NodeStatus node) {
+        return registry -> {
+            Tags tags =
+                    Tags.of("zab.cluster", node.cluster(), "zab.node", node.id().toString());
+            Gauge.builder("zab.http.certificate.expiry", this::expirySeconds)
+                    .description("Unix time at which the HTTPS certificate expires")
+                    .baseUnit("seconds")
+                    .tags(tags)
+                    .register(registry);
+            Gauge.builder("zab.http.reload.failed", () -> errors().isEmpty() ? 0 : 1)
+                    .description("1 if the latest HTTPS keys or tokens could not be loaded, otherwise 0")
+                    .tags(tags)
+                    .register(registry);
+        };
+    }
+
+    private double expirySeconds() {
+        return certificate == null ? Double.NaN : certificate.keys().expiry().getEpochSecond();
+    }
+
+    private String errors() {
+        return Stream.of(certificate == null ? null : certificate.error(), tokenFile == null ? null : tokenFile.error())
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the member {@code api} of the node's status. */
+    public Map<String, @Nullable Object> status() {
+        String errors = errors();
         return Json.object(
                 "httpsEnabled",
                 certificate != null,

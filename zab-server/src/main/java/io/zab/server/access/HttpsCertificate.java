@@ -1,9 +1,11 @@
 package io.zab.server.access;
 
+import io.zab.transport.netty.keys.ExpiryWarnings;
 import io.zab.transport.netty.keys.HttpsFiles;
 import io.zab.transport.netty.keys.KeyException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +17,7 @@ final class HttpsCertificate {
     private final Path chain;
     private final Path key;
     private String applied;
+    private ExpiryWarnings expiryWarnings;
     private @Nullable String rejected;
     private volatile HttpsFiles.Keys keys;
     private volatile @Nullable String error;
@@ -25,6 +28,7 @@ final class HttpsCertificate {
         try {
             HttpsFiles files = HttpsFiles.read(chain, key);
             this.keys = files.parse();
+            expiryWarnings = new ExpiryWarnings(keys.firstToExpire());
             this.applied = files.version();
             files.warnings().forEach(warning -> LOG.warn("{}", warning));
         } catch (KeyException e) {
@@ -40,6 +44,7 @@ final class HttpsCertificate {
             version = files.version();
             if (!version.equals(applied)) {
                 keys = files.parse();
+                expiryWarnings = new ExpiryWarnings(keys.firstToExpire());
                 applied = version;
                 LOG.info("reloaded the HTTPS certificate {}, which expires {}", chain, keys.expiry());
             }
@@ -51,6 +56,10 @@ final class HttpsCertificate {
                 LOG.warn("{}", error);
             }
             rejected = version;
+        }
+        String warning = expiryWarnings.next(Instant.now());
+        if (warning != null) {
+            LOG.warn("HTTPS certificate file {}: {}", chain, warning);
         }
     }
 

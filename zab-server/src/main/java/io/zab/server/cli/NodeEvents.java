@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Prints the events of a command's node. Thread-safe. */
 final class NodeEvents implements NodeListener {
     private static final DateTimeFormatter CLOCK =
-            DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
 
     private final Terminal terminal;
     private final boolean json;

@@ -93,7 +93,12 @@ public final class NodeRuntime implements AutoCloseable {
                 .or(new MembersRoute(started, dynamic))
                 .or(new LeaderRoute(started))
                 .or(page.routes())
-                .or(new MetricsRoute(started, http.server(), meters, new TlsMetrics(started, transport)))
+                .or(new MetricsRoute(
+                        started,
+                        http.server(),
+                        meters,
+                        new TlsMetrics(started, transport),
+                        http.security().meters(started.status())))
                 .or(further);
         try {
             http.server().serve(routes, http.security());

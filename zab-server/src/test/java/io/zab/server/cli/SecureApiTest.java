@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.server.Main;
 import io.zab.server.http.RawClient;
+import io.zab.transport.netty.keys.HttpsFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +106,22 @@ class SecureApiTest {
 
         sh("echo broken > api.key");
         awaitOutput("status" + APP, "The previous certificate stays in use");
+
+        HttpsURLConnection metrics =
+                (HttpsURLConnection) URI.create("https://127.0.0.1:" + shell.port(8081) + "/metrics")
+                        .toURL()
+                        .openConnection();
+        metrics.setSSLSocketFactory(
+                HttpsFiles.trusting(directory.resolve("api.pem")).getSocketFactory());
+        metrics.setReadTimeout(60_000);
+        metrics.setRequestProperty(
+                "Authorization",
+                "Bearer " + Files.readString(directory.resolve("monitor.token")).strip());
+        try (InputStream body = metrics.getInputStream()) {
+            assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8))
+                    .containsPattern("zab_http_reload_failed\\{.*} 1")
+                    .containsPattern("zab_http_certificate_expiry_seconds\\{.*} [\\d.]+E9");
+        }
     }
 
     @Test

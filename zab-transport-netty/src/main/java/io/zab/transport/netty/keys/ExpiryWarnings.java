@@ -33,7 +33,7 @@ public final class ExpiryWarnings {
         thresholdsReported = passed;
         String name = "the certificate " + Certificates.subject(certificate);
         return passed == THRESHOLDS.size()
-                ? name + " expired at " + expiry + ". Established links stay up, but new ones fail. Renew it now"
+                ? name + " expired at " + expiry + ". Established connections stay up, but new ones fail. Renew it now"
                 : name + " expires at " + expiry + ". Renew it; the node loads the new one without a restart";
     }
 }

@@ -20,8 +20,12 @@ public final class HttpsFiles {
     private final KeyFile chain;
     private final KeyFile key;
 
-    /** A server's context, and when its certificate expires. */
-    public record Keys(SSLContext context, Instant expiry) {}
+    /** A server's context, and the certificate of its chain that expires first. */
+    public record Keys(SSLContext context, X509Certificate firstToExpire) {
+        public Instant expiry() {
+            return Certificates.notAfter(firstToExpire);
+        }
+    }
 
     private HttpsFiles(KeyFile chain, KeyFile key) {
         this.chain = chain;
@@ -61,7 +65,7 @@ public final class HttpsFiles {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {own}, new TrustManager[0], null);
-            return new Keys(context, Certificates.notAfter(own.certificate()));
+            return new Keys(context, new PeerChain(own.chain(), now).firstToExpire());
         } catch (GeneralSecurityException e) {
             throw chain.error("cannot be used: " + e + ". Check the security providers of this Java runtime");
         }

@@ -11,10 +11,13 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.zab.StartException;
 import io.zab.zookeeper.ZkServer;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +28,10 @@ final class Ports {
     private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final long BIND_SECONDS = 30;
     private static final int TLS_TASKS_MAX = 16_384;
+    private static final long CERTIFICATE_CHECK_SECONDS = 2;
 
     private final ServerLoop loop;
+    private final CertificateWatch certificate = new CertificateWatch();
     /** Runs the cryptography of TLS handshakes, so that many new clients do not delay the others' pings. */
     private final ThreadPoolExecutor tlsTasks;
 
@@ -52,6 +57,7 @@ final class Ports {
         if (secure != null) {
             try {
                 newEngine(secure);
+                certificate.check(secure.context().get(), Instant.now());
             } catch (RuntimeException e) {
                 throw new StartException("Cannot use the SSLContext for ZooKeeper clients: " + e, e);
             }
@@ -82,6 +88,14 @@ final class Ports {
                             + (secure == null ? "bind(...)" : "bindSecure(...)"),
                     bound.cause());
         }
+        if (secure != null) {
+            var unused = loop.group()
+                    .scheduleWithFixedDelay(
+                            () -> checkCertificate(secure),
+                            CERTIFICATE_CHECK_SECONDS,
+                            CERTIFICATE_CHECK_SECONDS,
+                            TimeUnit.SECONDS);
+        }
         InetSocketAddress local = (InetSocketAddress) bound.channel().localAddress();
         LOG.info(
                 "Listening for ZooKeeper clients on {}:{}{}",
@@ -89,6 +103,20 @@ final class Ports {
                 local.getPort(),
                 secure == null ? "" : " with TLS");
         return new InetSocketAddress(address.getAddress(), local.getPort());
+    }
+
+    private void checkCertificate(ClientPorts.Secure secure) {
+        try {
+            SSLContext context = Objects.requireNonNull(secure.context().get());
+            tlsTasks.execute(() -> certificate.check(context, Instant.now()));
+        } catch (RuntimeException e) {
+            // The next connection reports an unusable context.
+            LOG.debug("Skipped a check of the certificate for ZooKeeper clients", e);
+        }
+    }
+
+    Optional<Instant> certificateExpiry() {
+        return certificate.expiry();
     }
 
     private void accept(SocketChannel socket, ClientPorts.@Nullable Secure secure) {

@@ -29,6 +29,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -197,6 +198,10 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
 
     public Optional<InetSocketAddress> secureAddress() {
         return Optional.ofNullable(secureAddress);
+    }
+
+    public Optional<Instant> certificateExpiry() {
+        return Optional.ofNullable(ports).flatMap(Ports::certificateExpiry);
     }
 
     public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {

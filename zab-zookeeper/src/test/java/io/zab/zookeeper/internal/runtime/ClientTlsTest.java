@@ -16,6 +16,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.StartException;
 import io.zab.zookeeper.ZkConnection;
+import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkServerBuilder.ClientAuth;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.wire.ErrorCode;
@@ -30,6 +31,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -265,6 +267,34 @@ class ClientTlsTest {
             }
             assertThat(old.call(ping()).xid()).isEqualTo(PING);
         }
+    }
+
+    @Test
+    void reportsTheExpiryAndWarnsOnceBeforeAndOnceAfterIt() throws Exception {
+        Instant expiry = ((X509Certificate) server.certificate()).getNotAfter().toInstant();
+        try (SingleNode single = start(ClientAuth.NEED)) {
+            assertThat(single.server().certificateExpiry()).contains(expiry);
+        }
+        Logger serverLog = (Logger) LoggerFactory.getLogger(ZkServer.class);
+        var appender = log.iteratorForAppenders().next();
+        Level before = serverLog.getLevel();
+        serverLog.setLevel(Level.WARN);
+        serverLog.addAppender(appender);
+        try {
+            CertificateWatch watch = new CertificateWatch();
+            watch.check(context(null, alice), expiry);
+            watch.check(context(server, alice), expiry.minusSeconds(3600));
+            assertThat(warnings).isEmpty();
+            for (int seconds : new int[] {-600, -60, 60, 600}) {
+                watch.check(context(server, alice), expiry.plusSeconds(seconds));
+            }
+        } finally {
+            serverLog.detachAppender(appender);
+            serverLog.setLevel(before);
+        }
+        assertThat(warnings.poll()).contains("expires at " + expiry);
+        assertThat(warnings.poll()).contains("expired at " + expiry);
+        assertThat(warnings).isEmpty();
     }
 
     @Test
