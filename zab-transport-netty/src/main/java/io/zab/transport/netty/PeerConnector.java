@@ -201,6 +201,9 @@ final class PeerConnector {
                     decide(caller);
                 } else if (alive) {
                     caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcessReason(old.theirs, caller.theirs()));
+                } else if (link == old && caller.rank() == ProcessRank.EMPTY && old.rank != ProcessRank.EMPTY) {
+                    // A short pause must not give a member's id to an empty process. The idle check ends a dead link.
+                    caller.refuse(Wire.Refusal.Kind.CROSSED, "the linked process may only be paused");
                 } else {
                     old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
                     // The old link may have gone down earlier, and another may have come up since.

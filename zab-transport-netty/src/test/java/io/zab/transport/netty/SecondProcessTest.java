@@ -252,6 +252,22 @@ class SecondProcessTest {
         }
     }
 
+    @Test
+    void anEmptyProcessDoesNotReplaceAMemberThatMissesOnePing() throws Exception {
+        two.hello(longTimeoutHello());
+        try (RawPeer old = new RawPeer(address);
+                RawPeer next = new RawPeer(address)) {
+            old.preface(1, 2).send(HelloCodec.encode(hello(1), 1, "", claim(ProcessRank.SERVING)));
+            old.ready();
+            two.link(1);
+
+            next.hello(hello(1), 1).readPreface();
+
+            assertThat(next.read().hasRefusal()).isTrue();
+            assertThat(two.all(LinkEvent.Down.class)).isEmpty();
+        }
+    }
+
     private static ClusterClaim claim(ProcessRank rank) {
         return new ClusterClaim(rank == ProcessRank.SERVING, false, false, true, rank == ProcessRank.EMPTY ? 0 : 4);
     }
