@@ -20,6 +20,7 @@ import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,7 +101,7 @@ class QueuePageTest {
         QueueOptions options = QueueOptions.defaults().maxMessages(5_000).maxAttempts(3);
         WorkQueue<String> mails = zab.queue("mails", Codec.strings(), options);
         mails.offer("password reset", 10, Duration.ZERO).get(); // ahead of priority 0
-        mails.offer("reminder", 0, Duration.ofHours(24)).get(); // not before tomorrow
+        mails.offerAt("reminder", Instant.now().plus(Duration.ofHours(24))).get();
 
         next(mails).nack(Duration.ZERO).get();
         next(mails).nack(Duration.ZERO).get();

@@ -29,8 +29,10 @@ import io.zab.recipes.internal.lock.LockRequests;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.lock.ThreadOwnedLock;
 import io.zab.recipes.internal.queue.Consumers;
+import io.zab.recipes.internal.queue.DeadLetterLog;
 import io.zab.recipes.internal.queue.QueueHandle;
 import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.queue.TimedReleases;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.work.WorkGroups;
@@ -74,7 +76,7 @@ public final class Engine {
         ReplicatedState state = new ReplicatedState();
         client = new RecipeClient(state, host);
         locks = state.add(new LockState(state));
-        queues = state.add(new QueueState(state));
+        queues = state.add(new QueueState(state, new DeadLetterLog(client)));
         config = new ConfigHandle(client, state.add(new ConfigState(state)));
         work = state.add(new WorkState(state));
         counters = state.add(new CounterState(state));
@@ -85,6 +87,7 @@ public final class Engine {
         jobState = state.add(new JobState(state));
         jobs = new Jobs(client, jobState);
         consumers = new Consumers(client);
+        client.observe(new TimedReleases(client, queues, jobs));
     }
 
     public RecipeClient client() {

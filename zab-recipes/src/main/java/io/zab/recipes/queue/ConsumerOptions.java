@@ -86,7 +86,14 @@ public final class ConsumerOptions {
         return closeTimeout;
     }
 
-    /** Sets the time after which a handler is interrupted and its attempt fails; at least 1 ms. */
+    /**
+     * Sets the time after which a handler is interrupted and its attempt fails; at least 1 ms.
+     *
+     * <p>A handler that has not returned a second later is abandoned, and its slot takes the next message. Beyond 64
+     * abandoned handlers, each keeps its slot until it returns. If they occupy all threads of the {@linkplain
+     * #executor(Executor) executor}, the waiting messages go to other consumers. A consumer that has no slot left logs
+     * a warning every minute.
+     */
     public ConsumerOptions handlerTimeout(Duration timeout) {
         require("handlerTimeout", timeout, Duration.ofMillis(1));
         return new ConsumerOptions(lease, firstBackoff, maxBackoff, closeTimeout, timeout, executor);

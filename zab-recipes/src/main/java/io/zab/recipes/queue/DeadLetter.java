@@ -14,6 +14,19 @@ public interface DeadLetter<T> {
     /** Returns how often it was delivered. */
     int attempts();
 
+    /** Returns how many of its attempts ended because the consumer crashed or was cut off. */
+    default int crashes() {
+        return 0;
+    }
+
+    /**
+     * Returns why its last attempt ended, such as the handler's exception. It is one line of up to 200 characters, or 80
+     * if the recipes' memory was full. It is empty if the message died before every node ran zab 0.4.0.
+     */
+    default String cause() {
+        return "";
+    }
+
     /**
      * Decodes the message.
      *

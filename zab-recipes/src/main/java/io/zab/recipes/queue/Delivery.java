@@ -40,6 +40,11 @@ public interface Delivery<T> {
     /** Returns the message to the queue, to be delivered again after {@code delay}. */
     CompletableFuture<Boolean> nack(Duration delay);
 
+    /** Like {@link #nack(Duration)}. If this was the last attempt, the text becomes the {@link DeadLetter#cause}. */
+    default CompletableFuture<Boolean> nack(Duration delay, String cause) {
+        return nack(delay);
+    }
+
     /** Replaces the rest of the lease with a new lease of this length. */
     CompletableFuture<Boolean> extend(Duration lease);
 }

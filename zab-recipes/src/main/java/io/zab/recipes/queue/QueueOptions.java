@@ -66,13 +66,16 @@ public final class QueueOptions {
         return maxBytes;
     }
 
-    /** Sets how often a message is delivered before it becomes a dead letter; at least 1. */
+    /**
+     * Sets how many failed attempts make a message a dead letter; at least 1. {@linkplain WorkQueue Crashes} are counted
+     * apart: it takes this many of them, and at least three.
+     */
     public QueueOptions maxAttempts(int attempts) {
         requirePositive("maxAttempts", attempts);
         return new QueueOptions(maxMessages, maxBytes, attempts, maxKeys);
     }
 
-    /** Returns how often a message is delivered before it becomes a dead letter. */
+    /** Returns how many failed attempts make a message a dead letter. */
     public int maxAttempts() {
         return maxAttempts;
     }

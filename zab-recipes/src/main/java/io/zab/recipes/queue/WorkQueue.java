@@ -6,6 +6,7 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.client.BlockingCalls;
 import io.zab.recipes.lock.FencedLock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,11 @@ import java.util.concurrent.CompletableFuture;
  * Delivery#nack}, the lease expires or the consumer's session ends. After {@linkplain QueueOptions#maxAttempts(int) too
  * many attempts} it becomes a dead letter.
  *
+ * <p>An attempt whose node died or was cut off is a <em>crash</em>. From its second crash on, a message is retried
+ * singly: a node gets one such message at a time, and no further message of that queue meanwhile. For up to a minute
+ * after the crash, it also waits for a node that holds no other message of the queue. Only a crash of such a retry makes
+ * a dead letter. If the lease of a {@link #take} expires while its node seems healthy, that is a failure, not a crash.
+ *
  * @param <T> the type of the messages
  */
 public interface WorkQueue<T> {
@@ -28,7 +34,8 @@ public interface WorkQueue<T> {
      * Adds a message.
      *
      * @param priority any number; higher priorities are delivered first
-     * @param delay the minimum time between the commit and the first delivery
+     * @param delay the minimum time between the commit and the first delivery. Delays that end together do so in
+     *     batches of 4,096
      * @return completes with the message's id. Fails with {@link LimitExceededException} if the queue is full or the
      *     value too large, or like {@link ZabNode#propose}. Repeating an offer with an unknown outcome may duplicate
      *     the message, unless it has a {@linkplain OfferOptions#key(String) key}
@@ -42,10 +49,23 @@ public interface WorkQueue<T> {
      * @return completes with the message's id, or with the first message's id if the queue remembers the key
      */
     default CompletableFuture<Long> offer(T value, OfferOptions options) {
-        if (options.key().isPresent()) {
-            throw new UnsupportedOperationException(getClass().getName() + " does not implement offer keys");
+        if (options.key().isPresent() || options.deliverAt().isPresent()) {
+            throw new UnsupportedOperationException(
+                    getClass().getName() + " does not implement offer keys or delivery times");
         }
         return offer(value, options.priority(), options.delay());
+    }
+
+    /**
+     * Adds a message that is delayed until the wall clocks of a majority of the voters have reached a time, as for jobs.
+     * If the time has passed, or passes while the cluster is down, the message is delivered as soon as possible. It needs
+     * zab 0.4.0 on every node.
+     *
+     * @param time before the year 10000
+     * @return like {@link #offer(Object, int, Duration)}
+     */
+    default CompletableFuture<Long> offerAt(T value, Instant time) {
+        return offer(value, OfferOptions.defaults().deliverAt(time));
     }
 
     /**
@@ -68,7 +88,8 @@ public interface WorkQueue<T> {
      * the handler returns, retries it with a back-off when the handler throws, and extends its lease meanwhile. It waits
      * for a quorum, and continues by itself after a lost session.
      *
-     * @param concurrency the most handlers that run at once; 1 to half of {@link Limits#CLAIMS_PER_SESSION}
+     * @param concurrency the most handlers that run at once, apart from those abandoned after a timeout;
+     *     1 to half of {@link Limits#CLAIMS_PER_SESSION}
      * @throws IllegalArgumentException if the concurrency is out of range
      * @throws IllegalStateException if the node has not been started
      * @throws io.zab.NodeClosedException if the node is closed
@@ -78,9 +99,9 @@ public interface WorkQueue<T> {
     }
 
     /**
-     * Takes the next message. Cancelling the future, or an interrupt in its {@code get}, withdraws the request and
-     * costs the message no attempt. A message that the codec cannot decode is logged and returned to the queue with a
-     * delay of a second, and the wait continues.
+     * Takes the next message. A timeout, cancelling the future, or an interrupt in its {@code get} withdraws the request
+     * and costs the message no attempt. A message that the codec cannot decode is logged and returned to the queue with
+     * a delay of a second. That attempt counts, and the wait continues.
      *
      * @param lease how long the consumer has to acknowledge the message; positive
      * @param wait how long to wait for a message, as in {@link FencedLock#tryAcquire}

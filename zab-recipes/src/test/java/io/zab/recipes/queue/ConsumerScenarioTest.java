@@ -222,6 +222,46 @@ class ConsumerScenarioTest {
     }
 
     @Test
+    void handlersThatIgnoreTheirTimeoutFreeTheirSlotUpToABound() {
+        options = options.handlerTimeout(Duration.ofMillis(10)).backoff(Duration.ofHours(1), Duration.ofHours(1));
+        for (int i = 0; i < 69; i++) {
+            cluster.await(queue(1).offer("job"));
+        }
+        consumeOne(delivery -> {
+            if (seen.isEmpty()) {
+                // The next handler runs inside this call, so this one hangs meanwhile.
+                advance(Duration.ofSeconds(2));
+            }
+            if (seen.isEmpty()) {
+                seen.addAll(List.of(stats().delayed(), stats().ready(), cluster.await(delivery.ack())));
+            }
+        });
+        advance(SECOND);
+
+        assertThat(seen).containsExactly(65, 5, false);
+        assertThat(consumer.stats()).isEqualTo(new ConsumerStats(0, 5, 65, 0, 0));
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    }
+
+    @Test
+    void messageGoesToAnotherNodeWhileAnAbandonedHandlerOccupiesTheExecutor() {
+        options = options.handlerTimeout(SECOND).backoff(Duration.ofHours(1), Duration.ofHours(1));
+        cluster.await(queue(1).offer("hangs"));
+        consumeOne(delivery -> {
+            seen.add(delivery.value());
+            if (delivery.value().equals("hangs")) {
+                cluster.advance(Duration.ofSeconds(20));
+                seen.add(cluster.await(queue(3).take(SECOND, Duration.ZERO))
+                        .orElseThrow()
+                        .attempt());
+            }
+        });
+        advance(Duration.ofSeconds(2));
+
+        assertThat(seen).containsExactly("hangs", 1, "job");
+    }
+
+    @Test
     void undecodableMessageDoesNotStopTheConsumer() {
         cluster.await(queue(1).offer("x"));
         WorkQueue<Long> numbers = cluster.zab(2)

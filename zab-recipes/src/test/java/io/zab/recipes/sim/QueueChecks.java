@@ -2,9 +2,11 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.Message;
 import io.zab.recipes.internal.queue.QueueCommand;
+import io.zab.recipes.internal.queue.TimedOffers;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Refusal;
 import java.nio.ByteBuffer;
@@ -18,7 +20,11 @@ import java.util.Set;
 final class QueueChecks {
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
     private static final Codec<ExtendedCommand> EXTENDED_COMMANDS = Codec.records(ExtendedCommand.class);
+    private static final Codec<AttemptCommand> ATTEMPT_COMMANDS = Codec.records(AttemptCommand.class);
+    private static final Codec<TimedOffers.Command> TIMED_COMMANDS = Codec.records(TimedOffers.Command.class);
     private static final int EXTENSION = 19;
+    private static final int ATTEMPTS = 35;
+    private static final int TIMED_OFFERS = 51;
 
     private record Key(long id, long retentionNanos) {}
 
@@ -26,6 +32,8 @@ final class QueueChecks {
 
     private final RecipeRun run;
     private final int messagesMax;
+    private final AttemptChecks attempts;
+    private final Map<Long, Long> deliveryTimes = new HashMap<>();
     private final Map<Long, Long> values = new HashMap<>();
     private final Map<ClaimId, QueueCommand.Take> takes = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
@@ -38,6 +46,7 @@ final class QueueChecks {
 
     QueueChecks(RecipeRun run, int messagesMax) {
         this.run = run;
+        this.attempts = new AttemptChecks(run);
         this.messagesMax = messagesMax;
     }
 
@@ -53,9 +62,34 @@ final class QueueChecks {
         failed.add(List.of(id, token));
     }
 
+    void onHandedOver(long id) {
+        attempts.accountFor(id);
+    }
+
+    void checkAllHandedOver() {
+        values.keySet().forEach(attempts::checkHandedOver);
+    }
+
+    /** Returns the record's command, or the one that a command of mount version 3 wraps; else null. */
+    private QueueCommand unwrap(LogEntry entry) {
+        AttemptCommand attempt = entry.command(ATTEMPTS, ATTEMPT_COMMANDS);
+        if (attempt instanceof AttemptCommand.ConsumerTake take) {
+            attempts.onConsumerTake(take.take().claim());
+            return take.take();
+        } else if (attempt instanceof AttemptCommand.Fail fail) {
+            return fail.nack();
+        } else if (attempt instanceof AttemptCommand.Lose lose) {
+            checkToken(lose.id(), lose.token(), entry);
+        } else if (entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOffers.Command.Offer timed) {
+            deliveryTimes.put(entry.zxid(), timed.time());
+            return timed.offer();
+        }
+        return entry.command(LogEntry.QUEUES, COMMANDS);
+    }
+
     void afterRecord(LogEntry entry) {
         PersistentMap<Long, Message> after = run.reference().engine.queueState().messages();
-        QueueCommand command = entry.command(LogEntry.QUEUES, COMMANDS);
+        QueueCommand command = unwrap(entry);
         ExtendedCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
         if (extended != null) {
             onExtended(extended, entry, after);
@@ -79,9 +113,10 @@ final class QueueChecks {
             if (old == null
                     || old.status() != row.value().status()
                     || old.token() != row.value().token()) {
-                onChange(row.key(), old, after, entry);
+                onChange(row.key(), old, after, entry, command instanceof QueueCommand.Nack);
             }
         }
+        attempts.checkIsolation(after);
         before = after;
     }
 
@@ -98,6 +133,9 @@ final class QueueChecks {
                     "cancelling %s returned %s",
                     old,
                     entry.result());
+            if (waited) {
+                attempts.accountFor(cancel.id());
+            }
         } else if (!(entry.result() instanceof Refusal)) {
             onCommand(
                     command instanceof ExtendedCommand.Offer offer
@@ -128,6 +166,9 @@ final class QueueChecks {
         if (command instanceof QueueCommand.Offer offer) {
             run.check(after.get(entry.zxid()) != null, "NoLostMessage", "an accepted offer left no message");
             run.check(after.size() <= offer.bounds().maxMessages(), "QueueBounds", "%s was exceeded", offer.bounds());
+            if (!offer.queue().equals(QueueWorkload.NAME)) {
+                attempts.accountFor(entry.zxid()); // RollingRestart waits for its own message.
+            }
             values.put(entry.zxid(), ByteBuffer.wrap(offer.value()).getLong());
             timers.put(entry.zxid(), new Timer(run.now(), offer.delayNanos()));
         } else if (command instanceof QueueCommand.Take take) {
@@ -151,6 +192,7 @@ final class QueueChecks {
                     nack.id());
         } else if (command instanceof QueueCommand.Extend extend && checkToken(extend.id(), extend.token(), entry)) {
             timers.put(extend.id(), new Timer(run.now(), extend.leaseNanos()));
+            attempts.onExtended(extend.id(), extend.token());
         }
     }
 
@@ -168,8 +210,17 @@ final class QueueChecks {
         return current;
     }
 
-    private void onChange(long id, Message old, PersistentMap<Long, Message> after, LogEntry entry) {
+    private void onChange(long id, Message old, PersistentMap<Long, Message> after, LogEntry entry, boolean nacked) {
         Message message = after.get(id);
+        if (message.status() != Message.Status.DELAYED && deliveryTimes.containsKey(id)) {
+            long time = deliveryTimes.remove(id);
+            run.check(
+                    entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOffers.Command.Release release
+                            && release.time() >= time,
+                    "NoEarlyTimer",
+                    "message %d was released before its time",
+                    id);
+        }
         boolean delayEnded = old == null
                 ? message.status() != Message.Status.DELAYED && timers.get(id).delayNanos() > 0
                 : old.status() == Message.Status.DELAYED;
@@ -182,7 +233,10 @@ final class QueueChecks {
             run.checkTimer("the timer of message " + id, timer.startedAt(), timer.delayNanos());
         }
         if (old != null && old.status() == Message.Status.LEASED) {
-            checkAttempts(old, message);
+            attempts.onLeaseEnded(
+                    id, old, message, takes.get(old.taker()).bounds().maxAttempts(), nacked, leaseEnded);
+        } else if (old != null && old.status() == Message.Status.DEAD) {
+            attempts.onRedriven(id);
         }
         if (message.status() == Message.Status.DEAD) {
             run.check(old.status() == Message.Status.LEASED, "AttemptLimit", "%s died without an attempt", old);
@@ -195,19 +249,6 @@ final class QueueChecks {
             }
             checkOrder(id, message, after);
         }
-    }
-
-    /** A lease has ended. Unless the take was withdrawn, the maxAttempts that it named decides. */
-    private void checkAttempts(Message old, Message next) {
-        int counted = next.attempts() - (next.status() == Message.Status.LEASED ? 1 : 0);
-        int limit = takes.get(old.taker()).bounds().maxAttempts();
-        run.check(
-                (next.status() == Message.Status.DEAD) == (counted == old.attempts() && counted >= limit),
-                "AttemptLimit",
-                "%s became %s with maxAttempts %d",
-                old,
-                next,
-                limit);
     }
 
     private void checkOrder(long id, Message delivered, PersistentMap<Long, Message> messages) {

@@ -11,18 +11,23 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Offers numbers to a small queue, whose consumers are prompt, slow or forgetful. Most runs also use mount version 2:
- * offer keys, cancellation, and handles with different options.
+ * Offers numbers to a small queue, whose consumers are prompt, slow or forgetful. Most runs also use
+ * delivery times, offer keys, cancellation, and handles with different options.
  */
 final class QueueWorkload implements RecipeWorkload {
+    static final String NAME = "queue";
+
     private static final QueueOptions OPTIONS =
             QueueOptions.defaults().maxMessages(16).maxAttempts(3);
     private static final QueueOptions OTHER_OPTIONS =
@@ -35,6 +40,7 @@ final class QueueWorkload implements RecipeWorkload {
     private final Set<List<Long>> deliveries = new HashSet<>();
     private final Set<Long> acknowledged = new HashSet<>();
     private final boolean extended;
+    private final Map<SimNode, QueueConsumer> draining = new LinkedHashMap<>();
     private long values;
 
     QueueWorkload(RecipeRun run) {
@@ -44,7 +50,7 @@ final class QueueWorkload implements RecipeWorkload {
     }
 
     private WorkQueue<Long> queue(SimNode node) {
-        return node.zab().queue("queue", Codec.longs(), extended && run.oneIn(2) ? OTHER_OPTIONS : OPTIONS);
+        return node.zab().queue(NAME, Codec.longs(), extended && run.oneIn(2) ? OTHER_OPTIONS : OPTIONS);
     }
 
     @Override
@@ -61,9 +67,11 @@ final class QueueWorkload implements RecipeWorkload {
     private void offer(SimNode node) {
         long value = ++values;
         Duration delay = run.oneIn(3) ? Duration.ofNanos(run.upToLeases(2)) : Duration.ZERO;
+        OfferOptions options = OfferOptions.defaults().priority(run.random.nextInt(3));
+        Instant time = Instant.ofEpochMilli(run.wallClocks.trueMillis()).plus(delay);
         run.expect(
                 node,
-                queue(node).offer(value, run.random.nextInt(3), delay),
+                queue(node).offer(value, extended && run.oneIn(4) ? options.deliverAt(time) : options.delay(delay)),
                 id -> {
                     run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id);
                     if (extended && run.isLoaded() && run.oneIn(3)) {
@@ -123,6 +131,7 @@ final class QueueWorkload implements RecipeWorkload {
 
     private void checkDelivery(SimNode node, Delivery<Long> delivery) {
         run.note(node.id(), "takes", delivery.toString());
+        log.onHandedOver(delivery.id());
         run.check(
                 log.wasOffered(delivery.id(), delivery.value()), "NoInventedMessage", "%s has a wrong value", delivery);
         run.check(
@@ -172,29 +181,34 @@ final class QueueWorkload implements RecipeWorkload {
         log.afterRecord(entry);
     }
 
-    /** Every remaining message must reach a consumer or be a dead letter. */
+    /** Every remaining message must reach a consumer's handler or be a dead letter. */
     @Override
     public String settle() {
         int left = run.reference().engine.queueState().messages().size();
         if (left == 0) {
+            run.openNodes().stream()
+                    .filter(draining::containsKey)
+                    .forEach(node -> run.expect(node, draining.get(node).stop(), stopped -> {}));
+            draining.clear();
             return null;
         }
         for (SimNode node : run.openNodes()) {
             if (run.pendingAt(node) == 0) {
                 clearDeadLetters(node);
-                for (int i = 0; i < left; i++) {
-                    run.expect(
-                            node,
-                            queue(node).take(Duration.ofNanos(2 * run.leaseNanos()), Duration.ZERO),
-                            taken -> taken.ifPresent(delivery -> acknowledge(node, delivery)));
-                }
             }
+            draining.computeIfAbsent(node, this::drain);
         }
         return left + " messages remain";
     }
 
+    private QueueConsumer drain(SimNode node) {
+        ConsumerOptions options = ConsumerOptions.defaults().executor(task -> node.after(0, task));
+        return queue(node).consume(2, options, delivery -> run.guarded(() -> checkDelivery(node, delivery)));
+    }
+
     @Override
     public void checkHistory() {
+        log.checkAllHandedOver();
         for (long value : rejected) {
             run.check(!log.wasOffered(value), "NotAppliedIsTrue", "the rejected value %d was queued", value);
         }

@@ -110,6 +110,12 @@ final class QueueCommand extends CommandGroup {
         @CommandLine.Mixin
         private final Delay delay = new Delay();
 
+        @CommandLine.Option(
+                names = "--at",
+                paramLabel = "TIME",
+                description = "Deliver the message at this time, such as 2030-01-31T09:00:00Z.")
+        private @Nullable String at;
+
         Offer(Terminal terminal) {
             super(terminal);
         }
@@ -118,7 +124,8 @@ final class QueueCommand extends CommandGroup {
         protected int run() throws Exception {
             Answer answer = change(
                     "POST",
-                    path() + "?priority=" + priority + "&delay=" + delay.millis,
+                    path() + "?priority=" + priority + "&delay=" + delay.millis
+                            + (at == null ? "" : "&at=" + encoded("time", at)),
                     value(value, RecipeRoutes.MESSAGE_BYTES_MAX));
             return print(answer, answer.json().get("id"));
         }
@@ -218,13 +225,20 @@ final class QueueCommand extends CommandGroup {
         @CommandLine.Mixin
         private final Delay delay = new Delay();
 
+        @CommandLine.Option(
+                names = "--cause",
+                paramLabel = "TEXT",
+                description = "Why the attempt failed, in up to 512 bytes. A dead letter keeps 200 characters.")
+        private String cause = "";
+
         Nack(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected int run() throws Exception {
-            return post("nack", "?delay=" + delay.millis);
+            return post(
+                    "nack", "?delay=" + delay.millis + (cause.isEmpty() ? "" : "&cause=" + encoded("cause", cause)));
         }
     }
 
@@ -262,13 +276,19 @@ final class QueueCommand extends CommandGroup {
 
     @CommandLine.Command(name = "dead", description = "List the dead letters: id, attempts and value.")
     private static final class Dead extends OnQueue {
+        @CommandLine.Option(names = "--causes", description = "Also print each one's crashes and why it died.")
+        private boolean causes;
+
         Dead(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected int run() throws Exception {
-            return printPages(path() + "/dead?after=", "0", "messages", "id", "attempts", "value");
+            String path = path() + "/dead?after=";
+            return causes
+                    ? printPages(path, "0", "messages", "id", "attempts", "value", "crashes", "cause")
+                    : printPages(path, "0", "messages", "id", "attempts", "value");
         }
     }
 

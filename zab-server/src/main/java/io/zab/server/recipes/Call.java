@@ -5,6 +5,8 @@ import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import io.zab.server.kv.Keys;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +59,17 @@ final class Call {
 
     Duration millis(String parameter, long absent, long min, long max) {
         return Duration.ofMillis(number(parameter, absent, min, max));
+    }
+
+    /** Returns a parameter in ISO 8601 format; null if it is absent. */
+    @Nullable
+    Instant instant(String parameter) {
+        String text = text(parameter);
+        try {
+            return request.query().containsKey(parameter) ? Instant.parse(text) : null;
+        } catch (DateTimeParseException e) {
+            throw new Rejection(400, parameter + " is \"" + text + "\"; use a time such as 2030-01-31T09:00:00Z");
+        }
     }
 
     private static long parse(String what, String text, long min, long max) {

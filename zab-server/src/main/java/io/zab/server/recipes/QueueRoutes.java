@@ -5,6 +5,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.server.http.Need;
@@ -12,6 +13,7 @@ import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import io.zab.server.recipes.RecipeRoute.Action;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -106,8 +108,10 @@ final class QueueRoutes {
         WorkQueue<byte[]> queue = queue(call);
         byte[] value = call.body();
         int priority = (int) call.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE);
-        Duration delay = delay(call);
-        return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", Json.large(id)));
+        OfferOptions options = OfferOptions.defaults().priority(priority).delay(delay(call));
+        Instant at = call.instant("at");
+        return () -> call.inTime(queue.offer(value, at == null ? options : options.deliverAt(at)))
+                .thenApply(id -> Call.ok("id", Json.large(id)));
     }
 
     private Action stats(Call call) {
@@ -161,7 +165,8 @@ final class QueueRoutes {
 
     private Action nack(Call call) {
         Duration delay = delay(call);
-        return settle(call, delivery -> delivery.nack(delay), null);
+        String cause = call.text("cause");
+        return settle(call, delivery -> delivery.nack(delay, cause), null);
     }
 
     private Action extend(Call call) {
@@ -202,7 +207,16 @@ final class QueueRoutes {
     private static Response deadLetterPage(List<DeadLetter<byte[]>> found, int max) {
         List<?> page = Values.page(found, max, dead -> dead.bytes().length).stream()
                 .map(dead -> Values.with(
-                        Json.object("id", Json.large(dead.id()), "attempts", dead.attempts()), dead.value()))
+                        Json.object(
+                                "id",
+                                Json.large(dead.id()),
+                                "attempts",
+                                dead.attempts(),
+                                "crashes",
+                                dead.crashes(),
+                                "cause",
+                                dead.cause()),
+                        dead.value()))
                 .toList();
         return Call.ok("messages", page, "more", page.size() < found.size());
     }

@@ -138,13 +138,25 @@ class RecipeCommandsTest {
     }
 
     @Test
+    void messageWaitsForItsTime() throws Exception {
+        ok("queue", "offer", "timed", "future", "--at", "2999-01-01T00:00:00Z");
+        ok("queue", "offer", "timed", "past", "--at", "2001-01-01T09:00:00+02:00");
+        assertFails(2, "use a time such as", "queue", "offer", "timed", "x", "--at", "tomorrow");
+        assertFails(2, "only one", "queue", "offer", "timed", "x", "--at", "2999-01-01T00:00:00Z", "--delay", "1");
+
+        assertThat(ok("queue", "take", "timed", "--wait", "50000")).isEqualTo("past\n");
+        assertThat(ok("queue", "stats", "timed")).startsWith("ready=0 delayed=1");
+    }
+
+    @Test
     void deadLetterIsListedAndRedriven() throws Exception {
         String id = ok("queue", "offer", "poison", "bad\nline").trim();
         for (int attempt = 1; attempt <= 10; attempt++) {
             String taken = ok("queue", "take", "poison", "--no-ack", "--wait", "50000");
-            ok("queue", "nack", "poison", taken.lines().findFirst().orElseThrow());
+            ok("queue", "nack", "poison", taken.lines().findFirst().orElseThrow(), "--cause", "a&b\nc");
         }
         assertThat(ok("queue", "dead", "poison")).isEqualTo(id + "\t10\tbad\\nline\n");
+        assertThat(ok("queue", "dead", "poison", "--causes")).endsWith("line\t0\ta&b c\n");
 
         ok("queue", "redrive", "poison", id);
 

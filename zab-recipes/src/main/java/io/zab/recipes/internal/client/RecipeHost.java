@@ -41,7 +41,7 @@ public interface RecipeHost {
     /** Returns the monotonic clock. Any thread. */
     long nanoTime();
 
-    /** Returns the wall clock in Unix milliseconds. Only jobs use it. Any thread. */
+    /** Returns the wall clock in Unix milliseconds. Only jobs and timed offers use it. Any thread. */
     default long wallMillis() {
         return 0;
     }

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.job;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.SharedClock;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import java.util.ArrayList;
@@ -10,13 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The job runners of one node, and what they share. All methods run under the client's monitor. */
-public final class Jobs implements StateListener {
+public final class Jobs implements StateListener, SharedClock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -30,6 +32,7 @@ public final class Jobs implements StateListener {
     private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
     private final Map<String, List<Runnable>> deferred = new LinkedHashMap<>();
     private long nextWarningAt;
+    private boolean clockLent;
 
     public Jobs(RecipeClient client, JobState state) {
         this.client = client;
@@ -72,7 +75,24 @@ public final class Jobs implements StateListener {
             return ofJob.isEmpty() ? null : ofJob;
         });
         slots.forget(runner);
-        if (runners.isEmpty()) {
+        stopClockIfUnused();
+    }
+
+    @Override
+    public OptionalLong readClock() {
+        clockLent = true;
+        clock.start();
+        return clock.isKnown() ? OptionalLong.of(clock.now()) : OptionalLong.empty();
+    }
+
+    @Override
+    public void releaseClock() {
+        clockLent = false;
+        stopClockIfUnused();
+    }
+
+    private void stopClockIfUnused() {
+        if (runners.isEmpty() && !clockLent) {
             clock.stop();
         }
     }

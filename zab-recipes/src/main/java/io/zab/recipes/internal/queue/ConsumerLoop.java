@@ -42,10 +42,13 @@ final class ConsumerLoop<T> implements QueueConsumer {
     /** Each waiting take is a record in the log, and is served before the later takes of other consumers. */
     private static final int WAITING_TAKES_MAX = 64;
 
+    /** Bounds the threads that handlers which never return can use up. Each further one keeps its slot. */
+    private static final int ABANDONED_MAX = 64;
+
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** How long closing waits for interrupted handlers. */
-    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long an interrupted handler has to return. */
+    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final QueueRequests queue;
     final Codec<T> codec;
@@ -63,6 +66,10 @@ final class ConsumerLoop<T> implements QueueConsumer {
     private final CountDownLatch stopped = new CountDownLatch(1);
     /** The acknowledgements, returns and withdrawals that have not been applied. */
     private int unconfirmed;
+    /** The handlers that are still executing although their attempts have timed out. */
+    private int abandoned;
+    /** The tasks without a message that wait in the application's executor. They keep their slots. */
+    private int stranded;
 
     private boolean paused;
     private volatile long interruptAt;
@@ -110,14 +117,29 @@ final class ConsumerLoop<T> implements QueueConsumer {
             finishStop();
             return;
         }
+        int slots = concurrency - stranded - Math.max(0, abandoned - ABANDONED_MAX);
+        if (slots <= 0 && !stopping) {
+            pause(new IllegalStateException(
+                    abandoned + " of its handlers ignore their interrupts. Restart this process to end them"));
+        }
         while (!stopping
                 && !paused
                 && takes.size() < WAITING_TAKES_MAX
-                && takes.size() + runs.size() < concurrency
+                && takes.size() + runs.size() < slots
                 && unconfirmed <= concurrency) {
             Take take = new Take();
             takes.add(take);
             client.claims().add(take);
+        }
+    }
+
+    /** Replaces the waiting takes from before mount version 3, for which an expired lease would be a failure. */
+    void replaceOutdatedTakes() {
+        for (Take take : List.copyOf(takes)) {
+            if (take.outdated) {
+                takes.remove(take);
+                client.claims().withdraw(take, confirmation());
+            }
         }
     }
 
@@ -149,6 +171,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     /** A request for one message. It is tracked until its handler returns, to learn if the delivery or node ends. */
     private final class Take extends Claim {
         private @Nullable HandlerRun<T> run;
+        private boolean outdated;
 
         Take() {
             super(ConsumerLoop.this.client);
@@ -156,7 +179,9 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
         @Override
         protected byte[] command(ClaimId claim) {
-            return queue.take(claim, options.lease().toNanos(), true);
+            long leaseNanos = options.lease().toNanos();
+            outdated = !client.version3().isOpen();
+            return outdated ? queue.take(claim, leaseNanos, true) : queue.consumerTake(claim, leaseNanos);
         }
 
         @Override
@@ -224,6 +249,24 @@ final class ConsumerLoop<T> implements QueueConsumer {
         if (outcome != null) {
             outcomes.merge(outcome, 1L, Long::sum);
         }
+        advance();
+    }
+
+    boolean hasAbandoned() {
+        return abandoned > 0;
+    }
+
+    void countStranded(int change) {
+        stranded += change;
+        advance();
+    }
+
+    void onAbandoned() {
+        abandoned++;
+    }
+
+    void onAbandonedHandlerEnded() {
+        abandoned--;
         advance();
     }
 

@@ -14,6 +14,7 @@ import java.util.Set;
 public final class Consumers implements StateListener {
     private final RecipeClient client;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
+    private boolean upgraded;
 
     public Consumers(RecipeClient client) {
         this.client = client;
@@ -41,6 +42,14 @@ public final class Consumers implements StateListener {
         // A closing node fails the claims first. The consumer stays for onClose, as a handler may have no claim.
         if (!client.isClosed()) {
             running.remove(consumer);
+        }
+    }
+
+    @Override
+    public void afterRecord() {
+        if (!upgraded && client.version3().isOpen()) {
+            upgraded = true;
+            List.copyOf(running).forEach(ConsumerLoop::replaceOutdatedTakes);
         }
     }
 

@@ -7,15 +7,17 @@ import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.queue.ConsumerOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One message in a consumer, from its delivery until the handler has finished. The client's monitor guards its state;
+ * One message in a consumer, from its delivery until the handler has finished or is abandoned. The client's monitor guards its state;
  * only the codec and the handler run without it.
  */
 final class HandlerRun<T> {
@@ -28,6 +30,8 @@ final class HandlerRun<T> {
         UNDECODABLE,
         INTERRUPTED
     }
+
+    private record Decision(Outcome outcome, long delayNanos, String cause) {}
 
     private final ConsumerLoop<T> consumer;
     private final QueueRequests queue;
@@ -43,10 +47,14 @@ final class HandlerRun<T> {
     /** The number of times that an extension was due since the last one was applied. */
     private int extensionsDue;
     /** The handler's own first ack or nack. */
-    private @Nullable QueueCommand decision;
+    private @Nullable Decision decision;
 
     private volatile @Nullable Outcome aborted;
     private boolean finished;
+    /** Whether the handler was interrupted because the lease or the session was lost. */
+    private boolean lost;
+    /** Whether the message was given back while its task waited in the executor. */
+    private boolean stranded;
 
     HandlerRun(ConsumerLoop<T> consumer, Claim claim, Lease session, long id, Message message) {
         this.consumer = consumer;
@@ -61,9 +69,40 @@ final class HandlerRun<T> {
 
     void start(HandlerThreads threads) {
         scheduleExtension();
+        if (!queue.queues.attempts.isIsolated(id)) {
+            execute(threads);
+            return;
+        }
+        // A crash can make this message a dead letter only once the cluster knows that it has arrived.
+        sendExtension(failure -> {
+            if (failure != null) {
+                onDeliveryEnded();
+            } else if (!finished) {
+                execute(threads);
+            }
+        });
+    }
+
+    private void execute(HandlerThreads threads) {
+        if (options.executor().isPresent()) {
+            options.handlerTimeout().ifPresent(this::watchExecutor);
+        }
         threads.execute(this::run, rejection -> {
             consumer.pause(rejection);
             abort(Outcome.INTERRUPTED);
+        });
+    }
+
+    /** Abandoned handlers may occupy all threads of the application's executor. Other consumers then get the message. */
+    private void watchExecutor(Duration limit) {
+        timeout = client.scheduler().after(limit.toNanos() + ConsumerLoop.GRACE_NANOS, () -> {
+            if (consumer.hasAbandoned()) {
+                stranded = true;
+                consumer.countStranded(1);
+                abort(Outcome.INTERRUPTED);
+            } else {
+                watchExecutor(limit);
+            }
         });
     }
 
@@ -85,10 +124,14 @@ final class HandlerRun<T> {
         }
         scheduleExtension();
         if (extensionsDue == 1) {
-            QueueCommand extend =
-                    new QueueCommand.Extend(id, message.token(), options.lease().toNanos());
-            client.outbox().send(queue.queues.encode(extend), failure -> extensionsDue = 0);
+            sendExtension(failure -> extensionsDue = 0);
         }
+    }
+
+    private void sendExtension(Outbox.Waiter waiter) {
+        QueueCommand extend =
+                new QueueCommand.Extend(id, message.token(), options.lease().toNanos());
+        client.outbox().send(queue.queues.encode(extend), waiter);
     }
 
     private static void cancel(Scheduler.@Nullable Alarm alarm) {
@@ -101,6 +144,7 @@ final class HandlerRun<T> {
     void onDeliveryEnded() {
         cancel(extension);
         if (decision == null || client.isClosed()) {
+            lost |= aborted == null;
             abort(Outcome.INTERRUPTED);
         }
     }
@@ -117,6 +161,7 @@ final class HandlerRun<T> {
         } else {
             // The handler has not seen the message, so this costs no attempt.
             finished = true;
+            cancel(timeout);
             client.claims().withdraw(claim, consumer.confirmation());
             consumer.onFinished(this, null);
         }
@@ -129,6 +174,7 @@ final class HandlerRun<T> {
             return;
         }
         Outcome outcome = Outcome.UNDECODABLE;
+        String cause = "";
         try {
             // A codec may keep the array, and the handler may then change it.
             T value = consumer.codec.decode(message.value().clone());
@@ -136,17 +182,22 @@ final class HandlerRun<T> {
             consumer.handler.handle(new Handled(value));
             outcome = Outcome.SUCCEEDED;
         } catch (Throwable t) {
+            cause = FailureText.of(t);
             if (aborted == null || !(t instanceof InterruptedException)) {
                 String step = outcome == Outcome.UNDECODABLE ? "decode" : "handle";
                 LOG.warn("Cannot {} message {} of {} in attempt {}", step, id, queue.label(), message.attempts(), t);
             }
         } finally {
-            Outcome result = outcome;
-            client.runLocked(() -> finish(result));
+            Decision result = decisionFor(outcome, cause);
+            client.runLocked(() -> onHandlerEnded(result));
         }
     }
 
     private boolean begin() {
+        cancel(timeout);
+        if (stranded) {
+            consumer.countStranded(-1);
+        }
         if (!session.isValid()) {
             abort(Outcome.INTERRUPTED);
         }
@@ -164,47 +215,71 @@ final class HandlerRun<T> {
     private void onTimeout(Duration limit) {
         LOG.warn("The handler of message {} of {} has run for {}, and is interrupted", id, queue.label(), limit);
         abort(Outcome.FAILED);
+        timeout = client.scheduler().after(ConsumerLoop.GRACE_NANOS, () -> {
+            LOG.warn(
+                    "The handler of message {} of {} ignores its interrupt. The consumer continues without it",
+                    id,
+                    queue.label());
+            consumer.onAbandoned();
+            finish(decisionAfterAbort());
+        });
     }
 
-    private void finish(Outcome ofHandler) {
-        finished = true;
+    private void onHandlerEnded(Decision ofHandler) {
         thread = null;
+        if (aborted != null) {
+            Thread.interrupted(); // The interrupt was meant for the handler.
+        }
+        if (finished) {
+            consumer.onAbandonedHandlerEnded();
+        } else {
+            // The handler may have returned early because of the interrupt.
+            finish(aborted == null ? ofHandler : decisionAfterAbort());
+        }
+    }
+
+    private void finish(Decision byDefault) {
+        finished = true;
         cancel(extension);
         cancel(timeout);
-        Outcome outcome = ofHandler;
-        Outcome abortedAs = aborted;
-        if (abortedAs != null) {
-            Thread.interrupted(); // The interrupt was meant for the handler.
-            // The handler may have returned early because of the interrupt.
-            outcome = abortedAs;
-        }
-        if (decision != null) {
-            outcome = decision instanceof QueueCommand.Ack ? Outcome.SUCCEEDED : Outcome.FAILED;
-        }
+        // The handler's own command is repeated, because it may have failed.
+        Decision result = decision != null ? decision : byDefault;
         client.claims().forget(claim);
         if (queue.queues.isLeased(id, message.token())) {
-            // The handler's own command is repeated, because it may have failed.
-            QueueCommand command = decision != null ? decision : commandFor(outcome);
-            client.outbox()
-                    .send(
-                            queue.queues.encode(command),
-                            session.isValid() ? consumer.confirmation() : Outbox.Waiter.NONE);
+            client.outbox().send(encode(result), session.isValid() ? consumer.confirmation() : Outbox.Waiter.NONE);
         }
-        consumer.onFinished(this, outcome);
+        consumer.onFinished(this, result.outcome());
         client.endManagedTask();
     }
 
-    private QueueCommand commandFor(Outcome outcome) {
-        return switch (outcome) {
-            case SUCCEEDED -> new QueueCommand.Ack(id, message.token());
-            case FAILED -> nack(backoffNanos());
-            case UNDECODABLE -> nack(Math.max(backoffNanos(), QueueHandle.UNDECODABLE_DELAY.toNanos()));
-            case INTERRUPTED -> nack(0);
-        };
+    private byte[] encode(Decision result) {
+        if (result.outcome() == Outcome.SUCCEEDED) {
+            return queue.queues.encode(new QueueCommand.Ack(id, message.token()));
+        }
+        return lost && decision == null
+                ? queue.lose(id, message.token())
+                : queue.nack(id, message.token(), result.delayNanos(), result.cause());
     }
 
-    private QueueCommand nack(long delayNanos) {
-        return new QueueCommand.Nack(id, message.token(), delayNanos);
+    private Decision decisionAfterAbort() {
+        return aborted == Outcome.FAILED
+                ? decisionFor(
+                        Outcome.FAILED,
+                        "Its handler reached the handlerTimeout of "
+                                + options.handlerTimeout().orElseThrow())
+                : decisionFor(Outcome.INTERRUPTED, "Its consumer closed before the handler had finished");
+    }
+
+    private Decision decisionFor(Outcome outcome, String cause) {
+        return switch (outcome) {
+            case SUCCEEDED, INTERRUPTED -> new Decision(outcome, 0, cause);
+            case FAILED -> new Decision(outcome, backoffNanos(), cause);
+            case UNDECODABLE ->
+                new Decision(
+                        outcome,
+                        Math.max(backoffNanos(), QueueHandle.UNDECODABLE_DELAY.toNanos()),
+                        QueueHandle.UNDECODABLE + cause);
+        };
     }
 
     private long backoffNanos() {
@@ -225,15 +300,16 @@ final class HandlerRun<T> {
 
         @Override
         public CompletableFuture<Boolean> ack() {
-            decide(commandFor(Outcome.SUCCEEDED));
+            decide(decisionFor(Outcome.SUCCEEDED, ""));
             return super.ack();
         }
 
         @Override
-        public CompletableFuture<Boolean> nack(Duration delay) {
+        public CompletableFuture<Boolean> nack(Duration delay, String cause) {
+            Objects.requireNonNull(cause, "cause");
             long nanos = Checks.nanos(delay);
-            decide(HandlerRun.this.nack(Checks.delay("delay", nanos) == null ? nanos : backoffNanos()));
-            return super.nack(delay);
+            decide(new Decision(Outcome.FAILED, Checks.delay("delay", nanos) == null ? nanos : backoffNanos(), cause));
+            return super.nack(delay, cause);
         }
 
         /** A shorter lease than the consumer's could run out before the consumer's next extension. */
@@ -243,10 +319,10 @@ final class HandlerRun<T> {
             return super.extend(tooShort ? options.lease() : lease);
         }
 
-        private void decide(QueueCommand command) {
+        private void decide(Decision own) {
             client.runLocked(() -> {
                 if (decision == null) {
-                    decision = command;
+                    decision = own;
                 }
             });
         }

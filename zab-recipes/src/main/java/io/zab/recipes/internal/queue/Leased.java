@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.queue;
 
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
@@ -58,8 +59,19 @@ class Leased<T> implements Delivery<T> {
 
     @Override
     public CompletableFuture<Boolean> nack(Duration delay) {
+        return nack(delay, "");
+    }
+
+    @Override
+    public CompletableFuture<Boolean> nack(Duration delay, String cause) {
         long nanos = Checks.nanos(delay);
-        return submit(Checks.delay("delay", nanos), new QueueCommand.Nack(id, token, nanos));
+        Refusal refusal = Checks.delay("delay", nanos);
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        byte[] record = queue.nack(id, token, nanos, cause);
+        return queue.client.operation(
+                completion -> queue.client.proposeOrWait(record, completion), Boolean.class::cast);
     }
 
     @Override

@@ -46,6 +46,11 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
     }
 
     @Override
+    protected RecipeState<?> extension() {
+        return queues.attempts;
+    }
+
+    @Override
     protected Object apply(ExtendedCommand command) {
         if (command instanceof ExtendedCommand.Offer offer) {
             return queues.offer(offer.offer(), false, 0);

@@ -12,6 +12,7 @@ import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.ConsumerOptions;
@@ -26,10 +27,12 @@ import io.zab.recipes.queue.WorkQueue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,9 @@ public final class QueueHandle<T> implements WorkQueue<T> {
      * before its attempts are used up.
      */
     static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
+
+    static final String UNDECODABLE = "Cannot decode it: ";
+    private static final Instant TIME_END = Instant.parse("+10000-01-01T00:00:00Z");
 
     private final RecipeClient client;
     private final QueueState queues;
@@ -92,21 +98,48 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                             "Not applied: the codec of " + Kind.QUEUE.named(name) + " cannot encode the message: " + e)
                     .initCause(e));
         }
-        Refusal refusal = Checks.first(Checks.value(bytes), Checks.delay("delay", delayNanos));
+        Instant time = options.deliverAt().orElse(null);
+        Refusal refusal =
+                Checks.first(Checks.value(bytes), Checks.delay("delay", delayNanos), checkTime(time, options.delay()));
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
         QueueCommand.Offer offer = requests.offerCommand(options.priority(), delayNanos, bytes);
         String key = options.key().orElse(null);
         if (key == null) {
-            return requests.offer(offer);
+            return time == null
+                    ? requests.offer(offer)
+                    : client.submit(
+                            null,
+                            queues.timedOffers,
+                            new TimedOffers.Command.Offer(offer, toMillis(time)),
+                            Long.class::cast);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
-        return client.submit(
-                QueueExtension.checkKey(key, retentionNanos),
-                queues.extension(),
-                new ExtendedCommand.KeyedOffer(offer, key, retentionNanos, maxKeys),
-                Long.class::cast);
+        Refusal badKey = QueueExtension.checkKey(key, retentionNanos);
+        var keyed = new ExtendedCommand.KeyedOffer(offer, key, retentionNanos, maxKeys);
+        return time == null
+                ? client.submit(badKey, queues.extension(), keyed, Long.class::cast)
+                : client.submit(
+                        badKey,
+                        queues.timedOffers,
+                        new TimedOffers.Command.KeyedOffer(keyed, toMillis(time)),
+                        Long.class::cast);
+    }
+
+    private static @Nullable Refusal checkTime(@Nullable Instant time, Duration delay) {
+        if (time != null && !delay.isZero()) {
+            return Refusal.invalid(
+                    "the offer has the delay " + delay + " and the delivery time " + time + ". Set only one of them");
+        }
+        return time == null || time.isBefore(TIME_END)
+                ? null
+                : Refusal.invalid("the delivery time is " + time + ". Use a time before the year 10000");
+    }
+
+    /** Rounds up, so that the message is not early. */
+    private static long toMillis(Instant time) {
+        return time.isBefore(Instant.EPOCH) ? 0 : time.plusNanos(999_999).toEpochMilli();
     }
 
     @Override
@@ -210,8 +243,9 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                         Kind.QUEUE.named(name),
                         message.attempts(),
                         t);
-                QueueCommand nack = new QueueCommand.Nack(id, message.token(), UNDECODABLE_DELAY.toNanos());
-                client.runLocked(() -> client.outbox().send(queues.encode(nack), Outbox.Waiter.NONE));
+                byte[] nack = requests.nack(
+                        id, message.token(), UNDECODABLE_DELAY.toNanos(), UNDECODABLE + FailureText.of(t));
+                client.runLocked(() -> client.outbox().send(nack, Outbox.Waiter.NONE));
                 continueWaiting();
                 return;
             }
@@ -242,10 +276,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     private final class Dead implements DeadLetter<T> {
         private final long id;
         private final Message message;
+        private final int crashes;
+        private final String cause;
 
         Dead(long id, Message message) {
             this.id = id;
             this.message = message;
+            this.crashes = queues.attempts.crashes(id);
+            this.cause = queues.attempts.cause(id);
         }
 
         @Override
@@ -256,6 +294,16 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         public int attempts() {
             return message.attempts();
+        }
+
+        @Override
+        public int crashes() {
+            return crashes;
+        }
+
+        @Override
+        public String cause() {
+            return cause;
         }
 
         @Override
@@ -277,7 +325,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
         @Override
         public String toString() {
-            return "DeadLetter[id=" + id + ", attempts=" + attempts() + "]";
+            return "DeadLetter[id=" + id + ", attempts=" + attempts() + ", cause=" + cause + "]";
         }
     }
 }

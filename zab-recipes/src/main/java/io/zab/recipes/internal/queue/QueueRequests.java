@@ -6,6 +6,7 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.QueueOptions;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the records for one handle's offers and takes.
+ * Chooses the records for one handle's offers, takes and nacks.
  *
  * <p>A record of mount version 1 must name the bounds that the queue was created with. If the handle's bounds differ,
  * it asks for version 2, whose records may name any. While a node holds that version back, the handle uses the queue's
@@ -80,6 +81,27 @@ final class QueueRequests {
             ask();
         }
         return queues.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
+    }
+
+    /** Like {@link #take}, for a consumer. Mount version 3 must be active. */
+    byte[] consumerTake(ClaimId claim, long leaseNanos) {
+        return queues.attempts.encode(
+                new AttemptCommand.ConsumerTake(new QueueCommand.Take(claim, name, requested(), leaseNanos, true)));
+    }
+
+    /** Returns the record of a failed attempt. The cause may be empty, and is dropped before mount version 3. */
+    byte[] nack(long id, long token, long delayNanos, String cause) {
+        QueueCommand.Nack nack = new QueueCommand.Nack(id, token, delayNanos);
+        return !cause.isEmpty() && client.version3().isOpen()
+                ? queues.attempts.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
+                : queues.encode(nack);
+    }
+
+    /** Returns the record that returns a message whose consumer was cut off. */
+    byte[] lose(long id, long token) {
+        return client.version3().isOpen()
+                ? queues.attempts.encode(new AttemptCommand.Lose(id, token))
+                : nack(id, token, 0, "");
     }
 
     QueueCommand.Offer offerCommand(int priority, long delayNanos, byte[] value) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a
- * timer while it is delayed or leased.
+ * timer while it is leased, or delayed for a duration.
  */
 public final class QueueState extends RecipeState<QueueCommand> {
     /**
@@ -34,6 +34,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
      */
     record Taker(String queue, long order, long leaseNanos, long message) {}
 
+    /** Learns of each new dead letter while its record is applied. It must not change the state. */
+    public interface DeathListener {
+        void onDied(long id, Message leased, String cause);
+    }
+
+    private static final String CRASHED = "Its consumer crashed or was cut off";
+
+    final AttemptState attempts;
+    final TimedOffers timedOffers;
+    private final DeathListener deaths;
     private final QueueExtension extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues =
@@ -50,13 +60,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
 
-    public QueueState(ReplicatedState state) {
+    public QueueState(ReplicatedState state, DeathListener deaths) {
         super(state, 3, Codec.records(QueueCommand.class));
         extension = new QueueExtension(state, this);
+        attempts = new AttemptState(state, this);
+        timedOffers = new TimedOffers(state, this);
+        this.deaths = deaths;
     }
 
     @Override
-    protected RecipeState<ExtendedCommand> extension() {
+    protected QueueExtension extension() {
         return extension;
     }
 
@@ -125,19 +138,17 @@ public final class QueueState extends RecipeState<QueueCommand> {
         } else if (command instanceof QueueCommand.Ack ack) {
             return ifLeased(ack.id(), ack.token(), null, message -> replace(ack.id(), null));
         } else if (command instanceof QueueCommand.Nack nack) {
-            return ifLeased(
-                    nack.id(),
-                    nack.token(),
-                    Checks.delay("delay", nack.delayNanos()),
-                    message -> endAttempt(nack.id(), nack.delayNanos()));
+            return nack(nack, "Its consumer returned it with nack");
         } else if (command instanceof QueueCommand.Extend extend) {
-            return ifLeased(
-                    extend.id(),
-                    extend.token(),
-                    Checks.lease(extend.leaseNanos()),
-                    message -> state.timers().start(this, extend.id(), extend.leaseNanos()));
+            return ifLeased(extend.id(), extend.token(), Checks.lease(extend.leaseNanos()), message -> {
+                state.timers().start(this, extend.id(), extend.leaseNanos());
+                attempts.onExtended(extend.id(), extend.token());
+            });
         } else if (command instanceof QueueCommand.Redrive redrive) {
-            return ifDead(redrive.queue(), redrive.id(), () -> requeue(redrive.id(), 0, 0));
+            return ifDead(redrive.queue(), redrive.id(), () -> {
+                attempts.forget(redrive.id());
+                requeue(redrive.id(), 0, 0);
+            });
         }
         QueueCommand.Discard discard = (QueueCommand.Discard) command;
         return ifDead(discard.queue(), discard.id(), () -> replace(discard.id(), null));
@@ -195,7 +206,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     Object take(QueueCommand.Take take, boolean sameBounds) {
         QueueIndex index = indexes.get(take.queue());
-        boolean available = index != null && index.hasReady();
+        boolean available = index != null && attempts.admits(take.claim(), take.queue(), index);
         // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
         // memory. The limit on claims per session bounds the excess.
         boolean needsMemory = take.queues() && (index == null || index.messages() == 0);
@@ -235,7 +246,15 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return waits;
     }
 
-    private Object ifLeased(long id, long token, @Nullable Refusal refusal, Consumer<Message> action) {
+    Object nack(QueueCommand.Nack nack, String cause) {
+        return ifLeased(
+                nack.id(),
+                nack.token(),
+                Checks.delay("delay", nack.delayNanos()),
+                message -> failAttempt(nack.id(), nack.delayNanos(), cause));
+    }
+
+    Object ifLeased(long id, long token, @Nullable Refusal refusal, Consumer<Message> action) {
         Message message = messages.get(id);
         if (refusal != null) {
             return refusal;
@@ -279,6 +298,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
             changed.add(old.queue());
             state.timers().cancel(this, id);
             if (takers.remove(old.taker()) != null) {
+                attempts.onLeaseEnded(id, old);
+                attempts.onTakeEnded(old.taker());
                 extension.onTakeEnded(old.taker());
                 state.unregisterClaim(old.taker());
             }
@@ -286,6 +307,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
         if (next == null) {
             messages.remove(id);
             extension.onMessageRemoved(id);
+            attempts.forget(id);
+            timedOffers.forget(id);
         } else {
             messages.put(id, next);
             index(next.queue()).add(id, next);
@@ -293,21 +316,62 @@ public final class QueueState extends RecipeState<QueueCommand> {
         }
     }
 
-    /** Ends a lease without an acknowledgement. The take's maxAttempts decides whether the message is retried. */
-    private void endAttempt(long id, long delayNanos) {
+    /** Ends a lease as a failure. The take's maxAttempts decides whether the message is retried. */
+    private void failAttempt(long id, long delayNanos, String cause) {
         Message message = messages.require(id);
-        int ofQueue = queues.require(message.queue()).maxAttempts();
-        if (message.attempts() >= extension.attemptLimit(message.taker(), ofQueue)) {
-            replace(id, message.unleased(Status.DEAD, message.attempts()));
+        if (message.attempts() - attempts.crashes(id) >= attemptLimit(message)) {
+            setStatus(id, Status.DEAD);
+            onDied(id, message, cause);
         } else {
             requeue(id, message.attempts(), delayNanos);
+            attempts.endIsolation(id);
         }
     }
 
-    private void requeue(long id, int attempts, long delayNanos) {
+    /** Ends a lease whose consumer died or was cut off. Before mount version 3 that is a failure. */
+    void crashAttempt(long id) {
+        if (!attempts.isActive()) {
+            failAttempt(id, 0, CRASHED);
+            return;
+        }
+        Message message = messages.require(id);
+        boolean dies = attempts.ranInIsolation(id, message) && attempts.crashes(id) + 1 >= attemptLimit(message);
+        setStatus(id, dies ? Status.DEAD : Status.READY);
+        attempts.onCrashed(id);
+        if (dies) {
+            onDied(id, message, CRASHED + " " + attempts.crashes(id) + " times");
+        }
+    }
+
+    private long attemptLimit(Message leased) {
+        return extension.attemptLimit(
+                leased.taker(), queues.require(leased.queue()).maxAttempts());
+    }
+
+    private void onDied(long id, Message leased, String cause) {
+        attempts.onDied(id, cause);
+        deaths.onDied(id, leased, cause);
+    }
+
+    /** Gives a message any status but leased, without a timer. */
+    void setStatus(long id, Status status) {
+        Message message = messages.require(id);
+        replace(id, message.unleased(status, message.attempts()));
+    }
+
+    /** Has the queue's waiting takes served at the end of this record. */
+    void recheck(String queue) {
+        changed.add(queue);
+    }
+
+    void recheckAll() {
+        queues.rows().forEach(row -> recheck(row.key()));
+    }
+
+    private void requeue(long id, int attemptsSoFar, long delayNanos) {
         Message message = messages.require(id);
         Status status = delayNanos > 0 ? Status.DELAYED : Status.READY;
-        replace(id, message.unleased(status, attempts));
+        replace(id, message.unleased(status, attemptsSoFar));
         if (status == Status.DELAYED) {
             state.timers().start(this, id, delayNanos);
         }
@@ -317,10 +381,12 @@ public final class QueueState extends RecipeState<QueueCommand> {
     @Override
     protected void onTimer(long id) {
         Message message = messages.require(id);
-        if (message.status() == Status.LEASED) {
-            endAttempt(id, 0);
+        if (message.status() != Status.LEASED) {
+            setStatus(id, Status.READY);
+        } else if (attempts.isConsumerTake(message.taker()) || !state.sessions().isEligible(message.taker())) {
+            crashAttempt(id);
         } else {
-            requeue(id, message.attempts(), 0);
+            failAttempt(id, 0, "Its lease expired");
         }
     }
 
@@ -329,12 +395,13 @@ public final class QueueState extends RecipeState<QueueCommand> {
         Taker taker = takers.require(claim);
         if (taker.message() == 0) {
             takers.remove(claim);
+            attempts.onTakeEnded(claim);
             extension.onTakeEnded(claim);
             index(taker.queue()).waiters.remove(taker.order());
             changed.add(taker.queue());
             state.unregisterClaim(claim);
         } else if (sessionEnded) {
-            endAttempt(taker.message(), 0);
+            crashAttempt(taker.message());
         } else {
             // A client withdraws only a take whose message its consumer never saw.
             requeue(taker.message(), messages.require(taker.message()).attempts() - 1, 0);
@@ -351,11 +418,17 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     private void deliver(String queue) {
         QueueIndex index = index(queue);
-        for (ClaimId claim = index.waiters.next(); claim != null && index.hasReady(); claim = index.waiters.next()) {
+        while (index.hasReady()) {
+            ClaimId claim = index.waiters.next(take -> attempts.admits(take, queue, index));
+            if (claim == null) {
+                break;
+            }
             long id = index.nextReady();
             Taker taker = takers.require(claim);
             index.waiters.remove(taker.order());
-            replace(id, messages.require(id).leasedTo(claim, state.zxid()));
+            Message leased = messages.require(id).leasedTo(claim, state.zxid());
+            replace(id, leased);
+            attempts.onLeased(id, leased);
             takers.put(claim, new Taker(queue, taker.order(), taker.leaseNanos(), id));
             state.timers().start(this, id, taker.leaseNanos());
             state.markChanged(claim);

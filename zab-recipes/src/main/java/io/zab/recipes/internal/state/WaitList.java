@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,16 @@ public final class WaitList {
     public @Nullable ClaimId next() {
         Map.Entry<Long, ClaimId> first = eligible.firstEntry();
         return first == null ? null : first.getValue();
+    }
+
+    /** Returns the first eligible claim that meets the condition; null if there is none. */
+    public @Nullable ClaimId next(Predicate<ClaimId> condition) {
+        for (ClaimId claim : eligible.values()) {
+            if (condition.test(claim)) {
+                return claim;
+            }
+        }
+        return null;
     }
 
     public boolean isEmpty() {

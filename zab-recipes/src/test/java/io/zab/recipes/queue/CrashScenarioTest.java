@@ -1,0 +1,210 @@
+package io.zab.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.ScriptedCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
+@Timeout(120)
+class CrashScenarioTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration SESSION_END = Duration.ofSeconds(5);
+
+    private final Deque<Runnable> handlers = new ArrayDeque<>();
+    private final ConsumerOptions options = ConsumerOptions.defaults().executor(handlers::add);
+    private final List<String> handled = new ArrayList<>();
+    private ScriptedCluster cluster = new ScriptedCluster();
+    private int maxAttempts = 1;
+
+    private WorkQueue<String> queue(int node, String name) {
+        return cluster.zab(node)
+                .queue(name, Codec.strings(), QueueOptions.defaults().maxAttempts(maxAttempts));
+    }
+
+    private void offer(String name, String... values) {
+        List.of(values).forEach(value -> cluster.await(queue(1, name).offer(value)));
+    }
+
+    private Optional<Delivery<String>> take(int node, String name) {
+        return cluster.await(queue(node, name).take(HOUR, Duration.ZERO));
+    }
+
+    private List<DeadLetter<String>> dead(String name) {
+        return cluster.await(queue(1, name).deadLetters(0, 100));
+    }
+
+    private void crash() {
+        handlers.clear();
+        cluster.restart(2);
+        cluster.advance(SESSION_END);
+    }
+
+    private void crashTwiceHolding(String... names) {
+        for (int i = 0; i < 2; i++) {
+            List.of(names).forEach(name -> assertThat(take(2, name)).isPresent());
+            crash();
+        }
+    }
+
+    private void runHandlers() {
+        for (cluster.run(); !handlers.isEmpty(); cluster.run()) {
+            handlers.remove().run();
+        }
+    }
+
+    @Test
+    void onlyTheMessagesThatKillTheProcessBecomeDeadLetters() throws IOException {
+        offer("a", "poison", "a1", "poison", "a2", "a3", "a4");
+        offer("b", "b1", "b2");
+
+        for (int start = 0; start < 8; start++) {
+            List<String> running = new ArrayList<>();
+            List.of("a", "b").forEach(name -> queue(2, name).consume(4, options, each -> running.add(each.value())));
+            do {
+                handled.addAll(running);
+                running.clear();
+                cluster.run();
+                while (!handlers.isEmpty()) {
+                    handlers.remove().run();
+                }
+            } while (!running.isEmpty() && !running.contains("poison"));
+            crash();
+        }
+
+        assertThat(handled).containsExactlyInAnyOrder("a1", "a2", "a3", "a4", "b1", "b2");
+        assertThat(dead("a")).hasSize(2).allSatisfy(letter -> {
+            assertThat(letter.crashes()).isEqualTo(3);
+            assertThat(letter.cause()).isEqualTo("Its consumer crashed or was cut off 3 times");
+        });
+        assertThat(cluster.node(2).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    @Test
+    void crashUsesUpNoneOfTheAllowedFailures() {
+        maxAttempts = 2;
+        offer("a", "job");
+        crashTwiceHolding("a");
+
+        cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO));
+        cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO, "no such user"));
+
+        assertThat(dead("a").get(0))
+                .extracting(DeadLetter::attempts, DeadLetter::crashes, DeadLetter::cause)
+                .containsExactly(4, 2, "no such user");
+        cluster.await(queue(1, "a").redrive(dead("a").get(0).id()));
+        cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO));
+        cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO));
+        assertThat(dead("a").get(0).crashes()).isZero();
+    }
+
+    @Test
+    void leasesToAnUnresponsiveConsumerMakeNoDeadLetterAlsoIfItStartedBeforeTheUpgrade() {
+        cluster = ScriptedCluster.atVersion(2);
+        queue(2, "a").consume(8, options.lease(Duration.ofMillis(100)), each -> {});
+        cluster.run();
+        cluster.completeUpgrade();
+        cluster.node(2).stalled = true;
+
+        offer("a", "job");
+        cluster.advance(SECOND.multipliedBy(2));
+
+        assertThat(take(3, "a").orElseThrow().attempt()).isEqualTo(9);
+    }
+
+    @Test
+    void handlerThatLostItsLeaseReturnsTheMessageWithoutAFailure() {
+        offer("a", "job");
+        queue(2, "a").consume(1, options.lease(SECOND), each -> {
+            cluster.node(2).stalled = each.attempt() == 1;
+            cluster.advance(Duration.ofMillis(1100));
+            cluster.node(2).stalled = false;
+            handled.add("valid=" + each.isValid());
+        });
+        runHandlers();
+
+        assertThat(handled).containsExactly("valid=false", "valid=true");
+    }
+
+    @Test
+    void nodeThatRetriesSinglyGetsNoNeighbourAlsoAfterASnapshot() throws IOException {
+        offer("a", "crashed", "fresh");
+        offer("b", "crashed");
+        crashTwiceHolding("a", "b");
+        Delivery<String> single = take(3, "a").orElseThrow();
+        cluster.node(3).catchUpBySnapshot();
+
+        assertThat(take(3, "a")).isEmpty();
+        assertThat(take(2, "a")).isPresent();
+        var other = queue(3, "b").take(HOUR, HOUR);
+        cluster.run();
+        assertThat(other).isNotDone();
+
+        cluster.await(single.ack());
+        assertThat(cluster.await(other)).isPresent();
+        assertThat(cluster.node(3).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    @Test
+    void singleRetryWaitsAtMostAMinuteForARunningHandler() {
+        offer("a", "endless", "crashed");
+        assertThat(take(3, "a")).isPresent();
+        crashTwiceHolding("a");
+
+        assertThat(cluster.advanceUntil(queue(3, "a").take(HOUR, HOUR)).toSeconds())
+                .isBetween(55L, 60L);
+    }
+
+    @Test
+    void crashIsAFailureAndCausesAreDroppedUntilTheUpgradeIsComplete() {
+        cluster = ScriptedCluster.atVersion(2);
+        offer("a", "crashes", "fails");
+        assertThat(take(2, "a")).isPresent();
+        crash();
+        queue(3, "a").consume(1, options, each -> {
+            throw new IOException();
+        });
+        runHandlers();
+
+        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("", "");
+        assertThat(cluster.zab(1).client().state().version()).isEqualTo(2);
+    }
+
+    @Test
+    void deadLetterKeepsItsCauseAsOneShortLine() {
+        offer("a", "expires", "returned", "throws", "slow", "refused");
+        cluster.await(cluster.zab(1).queue("a", Codec.longs(), QueueOptions.defaults()).offer(-1L));
+        cluster.await(queue(3, "a").take(SECOND, SECOND));
+        cluster.await(take(3, "a").orElseThrow().nack(HOUR));
+        queue(2, "a").consume(1, options.handlerTimeout(SECOND), each -> {
+            switch (each.value()) {
+                case "throws" -> throw new IOException("two\nlines \ud800" + "x".repeat(10_000));
+                case "slow" -> cluster.advance(Duration.ofMillis(1500));
+                default -> cluster.await(each.nack(HOUR, "not for me"));
+            }
+        });
+        runHandlers();
+
+        assertThat(dead("a"))
+                .extracting(DeadLetter::cause)
+                .satisfiesExactly(
+                        cause -> assertThat(cause).isEqualTo("Its lease expired"),
+                        cause -> assertThat(cause).contains("nack"),
+                        cause -> assertThat(cause)
+                                .startsWith("java.io.IOException: two lines ?x")
+                                .hasSize(200),
+                        cause -> assertThat(cause).endsWith("handlerTimeout of PT1S"),
+                        cause -> assertThat(cause).isEqualTo("not for me"),
+                        cause -> assertThat(cause).startsWith("Cannot decode it: "));
+    }
+}
