@@ -183,7 +183,9 @@ class CrashScenarioTest {
     @Test
     void deadLetterKeepsItsCauseAsOneShortLine() {
         offer("a", "expires", "returned", "throws", "slow", "refused");
-        cluster.await(cluster.zab(1).queue("a", Codec.longs(), QueueOptions.defaults()).offer(-1L));
+        cluster.await(cluster.zab(1)
+                .queue("a", Codec.longs(), QueueOptions.defaults())
+                .offer(-1L));
         cluster.await(queue(3, "a").take(SECOND, SECOND));
         cluster.await(take(3, "a").orElseThrow().nack(HOUR));
         queue(2, "a").consume(1, options.handlerTimeout(SECOND), each -> {

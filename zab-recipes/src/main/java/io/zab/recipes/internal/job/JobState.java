@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * with a revoked lock, the run is invalid by then.
  */
 public final class JobState extends RecipeState<JobCommand> {
-    static final int FAILURE_CHARS_MAX = 200;
+    static final int FAILURE_CHARS_MAX = FailureText.CHARS_MAX;
     private static final int SCHEDULES_MAX = 4;
     /** Covers the largest agenda, spans and runs, so that a job keeps running when the memory budget is used up. */
     private static final int JOB_BYTES = 2560;

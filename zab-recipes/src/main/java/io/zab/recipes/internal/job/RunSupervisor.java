@@ -8,6 +8,7 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.concurrent.TimeUnit;
@@ -195,7 +196,7 @@ final class RunSupervisor {
 
     /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
     private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
-        String failure = thrown == null ? "" : describe(thrown);
+        String failure = thrown == null ? "" : FailureText.of(thrown);
         boolean launched = !(thrown instanceof TaskStarter.NotLaunchedException);
         try {
             if (thrown != null && !launched) {
@@ -225,22 +226,5 @@ final class RunSupervisor {
             outcome = Outcome.INTERRUPTED;
         }
         listener.onRunEnd(run, launched || !canGiveBack() ? outcome : null, failure);
-    }
-
-    /** Returns the start of an exception's text, without the unpaired surrogates that a codec would reject. */
-    static String describe(Throwable thrown) {
-        String text;
-        try {
-            text = thrown.getClass().getName() + (thrown.getMessage() == null ? "" : ": " + thrown.getMessage());
-        } catch (RuntimeException | Error e) {
-            text = thrown.getClass().getName();
-        }
-        StringBuilder start = new StringBuilder();
-        text.substring(0, Math.min(text.length(), JobState.FAILURE_CHARS_MAX))
-                .codePoints()
-                .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
-                .map(point -> Character.isISOControl(point) ? ' ' : point)
-                .forEach(start::appendCodePoint);
-        return start.toString();
     }
 }

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.job.JobCommand.Cause;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
@@ -297,7 +298,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             try {
                 decision = decide.get();
             } catch (Throwable t) {
-                String problem = "its schedule failed with " + RunSupervisor.describe(t);
+                String problem = "its schedule failed with " + FailureText.of(t);
                 client.runLocked(() -> {
                     jobs.warnOfDelay(name, problem);
                     endStep(SLOW_RETRY_NANOS);

@@ -2,7 +2,7 @@ package io.zab.recipes.internal.state;
 
 /** Turns a failure into a short line of text that is safe to replicate and to log. */
 public final class FailureText {
-    private static final int CHARS_MAX = 200;
+    public static final int CHARS_MAX = 200;
 
     private FailureText() {}
 
