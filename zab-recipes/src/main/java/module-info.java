@@ -1,4 +1,5 @@
 /** Coordination recipes on a zab cluster. Start with {@link io.zab.recipes.Coordination}. */
+@SuppressWarnings("module") // The starter is built later.
 module io.zab.recipes {
     requires transitive io.zab;
     requires org.slf4j;
@@ -14,6 +15,10 @@ module io.zab.recipes {
     exports io.zab.recipes.lock;
     exports io.zab.recipes.queue;
     exports io.zab.recipes.work;
+    exports io.zab.recipes.internal.client to
+            io.zab.spring;
+    exports io.zab.recipes.internal.queue to
+            io.zab.spring;
 
     // Codec.records reads these packages' commands and rows by reflection.
     opens io.zab.recipes.internal.barrier to

@@ -46,13 +46,17 @@ final class JobGauges {
                     outcome.name().toLowerCase(Locale.ROOT));
         }
         if (!name.equals(RecipeMetrics.OTHER)) {
-            meters.gauge(
-                    "zab.jobs.last.success",
-                    "The Unix time in seconds at which the job last succeeded",
-                    () -> latest.get().lastSuccess(name),
-                    "name",
-                    name);
+            bindLastSuccess(meters, name, latest);
         }
+    }
+
+    static void bindLastSuccess(Meters meters, String name, Supplier<JobGauges> latest) {
+        meters.gauge(
+                "zab.jobs.last.success",
+                "The Unix time in seconds at which the job last succeeded",
+                () -> latest.get().lastSuccess(name),
+                "name",
+                name);
     }
 
     private long running(String name) {

@@ -12,6 +12,7 @@ import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,6 +63,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final ZabNode node;
     private final Coordination recipes;
     private final Set<String> names;
+    private final Set<String> addedJobs = new HashSet<>();
     private final List<Meters> bindings = new ArrayList<>();
     private volatile @Nullable Reading latest;
 
@@ -103,7 +105,22 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                 () -> Limits.TOTAL_BYTES);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
+        addedJobs.forEach(job -> bindLastSuccess(meters, job));
         bindings.add(meters);
+    }
+
+    /** Publishes {@code zab.jobs.last.success} for one more job. Its other values stay in the sums. Idempotent. */
+    public synchronized void publishLastSuccess(String job) {
+        if (!names.contains(job) && addedJobs.add(job)) {
+            bindings.forEach(meters -> bindLastSuccess(meters, job));
+        }
+    }
+
+    private void bindLastSuccess(Meters meters, String job) {
+        JobGauges.bindLastSuccess(
+                meters,
+                job,
+                () -> new JobGauges(recipes.overview(Set.of(job)), node.status().id()));
     }
 
     private void bindName(Meters meters, String name) {

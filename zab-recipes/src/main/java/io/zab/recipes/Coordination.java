@@ -211,10 +211,24 @@ public final class Coordination {
      * @throws IllegalArgumentException if the timeout is negative
      */
     public void finishBackgroundWork(Duration timeout) {
+        engine.finishBackgroundWork(scope, checked(timeout));
+    }
+
+    /**
+     * Like {@link #finishBackgroundWork()}, with this timeout for the consumers and job runners whose options have the
+     * default one. It lets a framework apply its shutdown timeout without cutting a job that has asked for longer.
+     *
+     * @throws IllegalArgumentException if the timeout is negative
+     */
+    public void finishBackgroundWorkWithDefault(Duration timeout) {
+        engine.finishBackgroundWorkWithDefault(scope, checked(timeout));
+    }
+
+    private static Duration checked(Duration timeout) {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("The timeout is " + timeout + ". Use zero or more");
         }
-        engine.finishBackgroundWork(scope, timeout.compareTo(Limits.DELAY) < 0 ? timeout : Limits.DELAY);
+        return timeout.compareTo(Limits.DELAY) < 0 ? timeout : Limits.DELAY;
     }
 
     /** Returns a view of the same recipes, whose {@link #finishBackgroundWork()} ends only what was started through it. */

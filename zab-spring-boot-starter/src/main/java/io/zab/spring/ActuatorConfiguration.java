@@ -8,8 +8,9 @@ import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.recipes.Coordination;
-import io.zab.spring.internal.method.ListenerMetrics;
+import io.zab.spring.internal.method.MethodMetrics;
 import io.zab.transport.netty.NettyTransport;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -40,8 +41,8 @@ final class ActuatorConfiguration {
         }
 
         @Bean
-        ListenerMetrics zabListenerMetrics(ZabNode node) {
-            return new ListenerMetrics(node);
+        MethodMetrics zabListenerMetrics(ZabNode node, List<RecipeMetrics> recipes) {
+            return new MethodMetrics(node, recipes);
         }
 
         @Bean

@@ -13,6 +13,8 @@ import io.zab.embedded.internal.NodeSettings;
 import io.zab.embedded.internal.PropertyException;
 import io.zab.recipes.Coordination;
 import io.zab.spring.internal.method.MethodLifecycle;
+import io.zab.spring.internal.test.TestHint;
+import io.zab.spring.internal.transaction.RollbackOnInterrupt;
 import io.zab.transport.Transport;
 import java.util.List;
 import org.slf4j.Logger;
@@ -33,10 +35,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.transaction.TransactionExecutionListener;
 
 /**
  * Starts a node from the {@code zab.*} properties, and provides the {@link Zab}, {@link ZabNode},
- * {@link Coordination}, {@link ClusterAdmin} and {@link JsonCodecs} beans.
+ * {@link Coordination}, {@link ClusterAdmin}, {@link ZabTemplate} and {@link JsonCodecs} beans.
  *
  * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node. With
@@ -77,8 +80,10 @@ public final class ZabAutoConfiguration {
         if (!ignored.isEmpty()) {
             LOG.warn("Ignoring {}: zab has no such properties. Check the spelling", ignored);
         }
-        NodeSettings settings = NodeOptions.settings(
-                NodeOptions.values(properties), transport.getIfAvailable(), bundles.getIfAvailable());
+        NodeSettings settings = TestHint.onFailure(
+                environment,
+                () -> NodeOptions.settings(
+                        NodeOptions.values(properties), transport.getIfAvailable(), bundles.getIfAvailable()));
         OptionalMount zookeeper = optionalMount.getIfAvailable();
         if (properties.zookeeper() != null) {
             properties.zookeeper().requireHonoured(zookeeper != null);
@@ -87,10 +92,10 @@ public final class ZabAutoConfiguration {
         mounts.orderedStream().forEach(builder::mount);
         stateMachine.ifAvailable(builder::stateMachine);
         if (zookeeper == null) {
-            return start(settings);
+            return TestHint.onFailure(environment, () -> start(settings));
         }
         builder.mount(zookeeper.mount());
-        ManagedNode managed = start(settings);
+        ManagedNode managed = TestHint.onFailure(environment, () -> start(settings));
         try {
             zookeeper.afterStart();
             return managed;
@@ -141,6 +146,11 @@ public final class ZabAutoConfiguration {
     }
 
     @Bean
+    ZabTemplate zabQueueTemplate(Coordination coordination, JsonCodecs codecs) {
+        return new ZabTemplate(coordination, codecs);
+    }
+
+    @Bean
     MethodLifecycle zabMethodLifecycle(ConfigurableApplicationContext context) {
         return new MethodLifecycle(context, "zabCoordination");
     }
@@ -152,6 +162,15 @@ public final class ZabAutoConfiguration {
         @ConditionalOnMissingBean
         LockRegistry zabLockRegistry(Coordination coordination) {
             return new ZabLockRegistry(coordination);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(TransactionExecutionListener.class)
+    static class Transactions {
+        @Bean
+        static RollbackOnInterrupt zabRollbackOnInterrupt() {
+            return new RollbackOnInterrupt();
         }
     }
 }

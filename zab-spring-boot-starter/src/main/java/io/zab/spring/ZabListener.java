@@ -5,6 +5,7 @@ import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.Delivery;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -14,11 +15,13 @@ import java.lang.annotation.Target;
  * again after a back-off.
  *
  * <p>The method returns void, and takes either the payload or a {@link Delivery} of it. All attributes may contain
- * {@code ${...}} placeholders.
+ * {@code ${...}} placeholders and {@code #{...}} expressions. Repeat the annotation to consume several queues. The
+ * rules of {@link ZabScheduled} for beans, decorators and transactions apply too.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
+@Repeatable(ZabListener.List.class)
 public @interface ZabListener {
     /** The name of the queue. */
     String value();
@@ -34,4 +37,16 @@ public @interface ZabListener {
 
     /** The name of a {@link ConsumerOptions} bean. */
     String options() default "";
+
+    /** Whether this instance consumes the queue: {@code true} or {@code false}. */
+    String enabled() default "true";
+
+    /** Holds the annotations of a method that has several. */
+    @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+    @Retention(RetentionPolicy.RUNTIME)
+    @Documented
+    @interface List {
+        /** The annotations. */
+        ZabListener[] value();
+    }
 }

@@ -4,6 +4,7 @@ import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -11,12 +12,26 @@ import java.lang.annotation.Target;
 /**
  * Runs a bean's method on a schedule, once in the cluster for each occurrence.
  *
- * <p>The method returns void, and takes no parameter or a {@link JobRun}. An exception fails that run only. Set either
- * {@link #cron} or {@link #fixedRate}. All attributes may contain {@code ${...}} placeholders.
+ * <p>The method returns void, and takes no parameter or a {@link JobRun}. An exception fails that run only. Set one of
+ * {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}. All attributes may contain {@code ${...}} placeholders and
+ * {@code #{...}} expressions.
+ *
+ * <p>Each repetition of the annotation is a job of its own, so their runs may overlap. The default names of the second
+ * and later ones end in {@code .2}, {@code .3} and so on.
+ *
+ * <p>Declare a lazy bean by its class. If its {@code @Bean} method returns an interface that hides the annotations, the
+ * methods do not run, and creating the bean fails.
+ *
+ * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. One that throws instead of
+ * returning a task, for example because it needs a web request, is skipped with a warning.
+ *
+ * <p>When zab interrupts a call, its open transactions roll back, even if the method returns normally. To record
+ * progress, catch the interrupt and use a new transaction before you restore the thread's interrupt status.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
+@Repeatable(ZabScheduled.List.class)
 public @interface ZabScheduled {
     /** The job's name in the cluster. The default is {@code bean.method}, so renaming either makes a new job. */
     String name() default "";
@@ -30,6 +45,24 @@ public @interface ZabScheduled {
     /** The period with its unit, such as {@code 30s} or {@code PT5M}. */
     String fixedRate() default "";
 
+    /** The time from the end of a run on any instance to the start of the next, with its unit. */
+    String fixedDelay() default "";
+
+    /** How long this instance waits after its start before it runs the job, with its unit. Others may run it meanwhile. */
+    String initialDelay() default "";
+
     /** The name of a {@link JobOptions} bean. */
     String options() default "";
+
+    /** Whether this instance runs the job: {@code true} or {@code false}. */
+    String enabled() default "true";
+
+    /** Holds the annotations of a method that has several. */
+    @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+    @Retention(RetentionPolicy.RUNTIME)
+    @Documented
+    @interface List {
+        /** The annotations. */
+        ZabScheduled[] value();
+    }
 }

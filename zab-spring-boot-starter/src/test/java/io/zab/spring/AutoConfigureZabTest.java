@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.embedded.Zab;
 import io.zab.zookeeper.ZkServer;
@@ -62,6 +63,18 @@ class AutoConfigureZabTest {
             classes = WithZab.class,
             properties = {NO_HEALTH, "zab.standalone=true", "zab.zookeeper.enabled=true"})
     static class Laptop {}
+
+    @SpringBootTest(classes = WithZab.class, properties = NO_HEALTH)
+    static class Unconfigured {}
+
+    @Test
+    void contextWithoutSettingsNamesTheAnnotationOnlyInATest() {
+        assertThatThrownBy(() -> zab(load(Unconfigured.class)))
+                .rootCause()
+                .hasMessageContainingAll("zab.peers", "@AutoConfigureZab");
+        Contexts.unconfigured()
+                .run(context -> assertThat(context).getFailure().hasMessageNotContaining("@AutoConfigureZab"));
+    }
 
     @Test
     void eachCachedContextHasItsOwnNodeAndDeletesItsDirectory() {

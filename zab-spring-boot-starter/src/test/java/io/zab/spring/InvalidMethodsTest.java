@@ -131,13 +131,37 @@ class InvalidMethodsTest {
         void work(String text) {}
     }
 
+    static class InitialDelayWithoutUnit {
+        @ZabScheduled(fixedDelay = "1h", initialDelay = "30")
+        void work() {}
+    }
+
+    static class SeveralNames {
+        @ZabListener("#{{'a', 'b'}}")
+        void work(String text) {}
+    }
+
+    static class NullName {
+        @ZabListener("#{null}")
+        void work(String text) {}
+    }
+
+    static class UnclearSwitch {
+        @ZabListener(value = "q", enabled = "maybe")
+        void work(String text) {}
+    }
+
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 arguments(BadCron.class, "0 0 25 * * *"),
                 arguments(BadZone.class, "zone is \"Paris\""),
                 arguments(ZeroRate.class, "fixedRate is \"0s\""),
                 arguments(RateWithoutUnit.class, "Add a unit"),
-                arguments(NoSchedule.class, "exactly one of cron and fixedRate"),
+                arguments(NoSchedule.class, "exactly one of cron, fixedRate and fixedDelay"),
+                arguments(InitialDelayWithoutUnit.class, "initialDelay is \"30\""),
+                arguments(SeveralNames.class, "gives [a, b]"),
+                arguments(NullName.class, "gives null"),
+                arguments(UnclearSwitch.class, "Use true or false"),
                 arguments(JobWithParameter.class, "other parameters than one JobRun"),
                 arguments(AlsoScheduled.class, "Remove @Scheduled"),
                 arguments(Asynchronous.class, "Remove @Async"),

@@ -141,6 +141,16 @@ public final class Engine {
         runners.forEach(JobRunner::close);
     }
 
+    public void finishBackgroundWorkWithDefault(Scope scope, Duration timeout) {
+        client.runLocked(() -> {
+            consumers.stopWithDefault(scope, timeout);
+            jobs.all().stream()
+                    .filter(runner -> scope.covers(runner.scope()))
+                    .forEach(runner -> runner.stopWithDefault(timeout));
+        });
+        finishBackgroundWork(scope, null);
+    }
+
     List<Thread> electionThreads() {
         return candidates.threads();
     }

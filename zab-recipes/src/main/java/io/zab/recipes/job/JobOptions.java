@@ -2,7 +2,9 @@ package io.zab.recipes.job;
 
 import io.zab.recipes.Limits;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ public final class JobOptions {
     private final Duration stopTimeout;
     private final @Nullable Duration maxRunTime;
     private final Duration initialDelay;
+    private final @Nullable ThreadFactory threadFactory;
 
     private JobOptions(
             int catchUp,
@@ -25,13 +28,15 @@ public final class JobOptions {
             int retriesAfterCrash,
             Duration stopTimeout,
             @Nullable Duration maxRunTime,
-            Duration initialDelay) {
+            Duration initialDelay,
+            @Nullable ThreadFactory threadFactory) {
         this.catchUp = catchUp;
         this.startWithin = startWithin;
         this.retriesAfterCrash = retriesAfterCrash;
         this.stopTimeout = stopTimeout;
         this.maxRunTime = maxRunTime;
         this.initialDelay = initialDelay;
+        this.threadFactory = threadFactory;
     }
 
     /**
@@ -39,7 +44,7 @@ public final class JobOptions {
      * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null, Duration.ZERO);
+        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null, Duration.ZERO, null);
     }
 
     /**
@@ -55,7 +60,8 @@ public final class JobOptions {
                 retriesAfterCrash,
                 stopTimeout,
                 maxRunTime,
-                initialDelay);
+                initialDelay,
+                threadFactory);
     }
 
     /** Returns the most overdue occurrences that run. */
@@ -71,7 +77,13 @@ public final class JobOptions {
      */
     public JobOptions startWithin(Duration lateness) {
         return new JobOptions(
-                catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout, maxRunTime, initialDelay);
+                catchUp,
+                checked("startWithin", lateness, 1),
+                retriesAfterCrash,
+                stopTimeout,
+                maxRunTime,
+                initialDelay,
+                threadFactory);
     }
 
     /** Returns how late an occurrence may start; empty if there is no limit. */
@@ -87,7 +99,13 @@ public final class JobOptions {
      */
     public JobOptions retriesAfterCrash(int retries) {
         return new JobOptions(
-                catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout, maxRunTime, initialDelay);
+                catchUp,
+                startWithin,
+                checked("retriesAfterCrash", retries, 0),
+                stopTimeout,
+                maxRunTime,
+                initialDelay,
+                threadFactory);
     }
 
     /** Returns how often an interrupted run is repeated. */
@@ -98,7 +116,13 @@ public final class JobOptions {
     /** Sets how long a run may continue after {@link JobRunner#stop()} before its thread is interrupted. */
     public JobOptions stopTimeout(Duration timeout) {
         return new JobOptions(
-                catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0), maxRunTime, initialDelay);
+                catchUp,
+                startWithin,
+                retriesAfterCrash,
+                checked("stopTimeout", timeout, 0),
+                maxRunTime,
+                initialDelay,
+                threadFactory);
     }
 
     /** Returns the stop timeout. */
@@ -115,7 +139,13 @@ public final class JobOptions {
      */
     public JobOptions maxRunTime(Duration time) {
         return new JobOptions(
-                catchUp, startWithin, retriesAfterCrash, stopTimeout, checked("maxRunTime", time, 1), initialDelay);
+                catchUp,
+                startWithin,
+                retriesAfterCrash,
+                stopTimeout,
+                checked("maxRunTime", time, 1),
+                initialDelay,
+                threadFactory);
     }
 
     /** Returns how long a run may last; empty if there is no limit. */
@@ -131,12 +161,29 @@ public final class JobOptions {
      */
     public JobOptions initialDelay(Duration delay) {
         return new JobOptions(
-                catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, checked("initialDelay", delay, 0));
+                catchUp,
+                startWithin,
+                retriesAfterCrash,
+                stopTimeout,
+                maxRunTime,
+                checked("initialDelay", delay, 0),
+                threadFactory);
     }
 
     /** Returns the initial delay. */
     public Duration initialDelay() {
         return initialDelay;
+    }
+
+    /** Sets the source of each run's thread, such as virtual threads. It must not block. zab names the thread. */
+    public JobOptions threadFactory(ThreadFactory factory) {
+        Objects.requireNonNull(factory, "factory");
+        return new JobOptions(catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, initialDelay, factory);
+    }
+
+    /** Returns the thread factory; empty if each run gets a platform thread. */
+    public Optional<ThreadFactory> threadFactory() {
+        return Optional.ofNullable(threadFactory);
     }
 
     private static int checked(String option, int value, int min) {

@@ -35,8 +35,10 @@ public final class JobHandle extends ControlHandle implements Job {
     @Override
     public JobRunner run(JobTask task) {
         Objects.requireNonNull(task, "task");
-        TaskThreads threads =
-                new TaskThreads("zab-recipes-" + client.settings().self() + "-" + JobState.named(name), task);
+        TaskThreads threads = new TaskThreads(
+                "zab-recipes-" + client.settings().self() + "-" + JobState.named(name),
+                task,
+                options.threadFactory().orElse(Thread::new));
         return launchWith(threads);
     }
 

@@ -446,6 +446,12 @@ public final class RunnerClient extends Claim implements JobRunner {
         advance();
     }
 
+    public void stopWithDefault(Duration timeout) {
+        if (options.stopTimeout().equals(JobOptions.defaults().stopTimeout())) {
+            stopWithin(timeout);
+        }
+    }
+
     private void giveUpWaiting() {
         if (!supervisor.isIdle()) {
             LOG.warn(

@@ -1,7 +1,9 @@
 package io.zab.recipes.internal.job;
 
+import io.zab.recipes.internal.client.Interrupts;
 import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.JobTask;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,23 +11,26 @@ import org.jspecify.annotations.Nullable;
 final class TaskThreads implements TaskStarter {
     private final String threadName;
     private final JobTask task;
+    private final ThreadFactory factory;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private volatile @Nullable Thread thread;
 
-    TaskThreads(String threadName, JobTask task) {
+    TaskThreads(String threadName, JobTask task, ThreadFactory factory) {
+        this.factory = factory;
         this.threadName = threadName;
         this.task = task;
     }
 
     @Override
     public void launch(JobRun run, Consumer<@Nullable Throwable> onEnd) {
-        Thread started = new Thread(() -> onEnd.accept(perform(run)), threadName);
-        started.setDaemon(true);
-        started.setContextClassLoader(loader);
-        thread = started;
         try {
+            Thread started = factory.newThread(() -> onEnd.accept(perform(run)));
+            started.setName(threadName);
+            started.setDaemon(true);
+            started.setContextClassLoader(loader);
+            thread = started;
             started.start();
-        } catch (OutOfMemoryError noThread) {
+        } catch (RuntimeException | OutOfMemoryError noThread) {
             onEnd.accept(new NotLaunchedException("no thread could be started: " + noThread));
         }
     }
@@ -47,7 +52,7 @@ final class TaskThreads implements TaskStarter {
     public void interrupt() {
         Thread running = thread;
         if (running != null) {
-            running.interrupt();
+            Interrupts.send(running);
         }
     }
 

@@ -4,6 +4,7 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.QueueConsumer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -27,6 +28,13 @@ public final class Consumers implements StateListener {
 
     private List<ConsumerLoop<?>> covered(Scope scope) {
         return running.stream().filter(consumer -> scope.covers(consumer.scope)).toList();
+    }
+
+    public void stopWithDefault(Scope scope, Duration timeout) {
+        Duration unset = ConsumerOptions.defaults().closeTimeout();
+        covered(scope).stream()
+                .filter(consumer -> consumer.options.closeTimeout().equals(unset))
+                .forEach(consumer -> consumer.stopWithin(timeout));
     }
 
     public void stopWithin(Scope scope, Duration timeout) {

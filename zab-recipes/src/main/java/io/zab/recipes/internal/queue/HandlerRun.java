@@ -2,6 +2,7 @@ package io.zab.recipes.internal.queue;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.client.Claim;
+import io.zab.recipes.internal.client.Interrupts;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
@@ -157,7 +158,7 @@ final class HandlerRun<T> {
         aborted = outcome;
         cancel(extension);
         if (thread != null) {
-            thread.interrupt();
+            Interrupts.send(thread);
         } else {
             // The handler has not seen the message, so this costs no attempt.
             finished = true;
@@ -228,7 +229,7 @@ final class HandlerRun<T> {
     private void onHandlerEnded(Decision ofHandler) {
         thread = null;
         if (aborted != null) {
-            Thread.interrupted(); // The interrupt was meant for the handler.
+            Interrupts.clear(); // The interrupt was meant for the handler.
         }
         if (finished) {
             consumer.onAbandonedHandlerEnded();

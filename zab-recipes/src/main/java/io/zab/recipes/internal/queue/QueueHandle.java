@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,26 +89,35 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Long> offer(T value, OfferOptions options) {
+        try {
+            return prepareOffer(value, options).get();
+        } catch (NotAppliedException | IllegalArgumentException invalid) {
+            return ZabFuture.failed(invalid);
+        }
+    }
+
+    /** Encodes an offer, and throws if it is invalid. The result submits it. */
+    public Supplier<CompletableFuture<Long>> prepareOffer(T value, OfferOptions options) {
         Objects.requireNonNull(value, "value");
         long delayNanos = Checks.nanos(options.delay());
         byte[] bytes;
         try {
             bytes = codec.encode(value);
         } catch (IOException | RuntimeException e) {
-            return ZabFuture.failed(new NotAppliedException(
+            throw (NotAppliedException) new NotAppliedException(
                             "Not applied: the codec of " + Kind.QUEUE.named(name) + " cannot encode the message: " + e)
-                    .initCause(e));
+                    .initCause(e);
         }
         Instant time = options.deliverAt().orElse(null);
         Refusal refusal =
                 Checks.first(Checks.value(bytes), Checks.delay("delay", delayNanos), checkTime(time, options.delay()));
         if (refusal != null) {
-            return ZabFuture.failed(refusal.toException());
+            throw refusal.toException();
         }
         QueueCommand.Offer offer = requests.offerCommand(options.priority(), delayNanos, bytes);
         String key = options.key().orElse(null);
         if (key == null) {
-            return time == null
+            return () -> time == null
                     ? requests.offer(offer)
                     : client.submit(
                             null,
@@ -117,11 +127,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
         Refusal badKey = QueueExtension.checkKey(key, retentionNanos);
+        if (badKey != null) {
+            throw badKey.toException();
+        }
         var keyed = new ExtendedCommand.KeyedOffer(offer, key, retentionNanos, maxKeys);
-        return time == null
-                ? client.submit(badKey, queues.extension(), keyed, Long.class::cast)
+        return () -> time == null
+                ? client.submit(null, queues.extension(), keyed, Long.class::cast)
                 : client.submit(
-                        badKey,
+                        null,
                         queues.timedOffers,
                         new TimedOffers.Command.KeyedOffer(keyed, toMillis(time)),
                         Long.class::cast);

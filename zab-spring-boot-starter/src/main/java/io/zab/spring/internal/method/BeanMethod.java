@@ -1,9 +1,14 @@
 package io.zab.spring.internal.method;
 
+import io.micrometer.common.KeyValues;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -70,13 +75,30 @@ final class BeanMethod {
         return ResolvableType.forMethodParameter(declared, 0, beanType);
     }
 
-    /** Replaces the placeholders in an attribute. */
+    /** Replaces the placeholders in an attribute, and then evaluates its expressions. */
     String resolve(String attribute) {
         // The bean factory's resolver may keep an unknown placeholder as text, which would become a queue's name.
         String value = String.valueOf(beans.resolveEmbeddedValue(attribute));
-        return beans.getBean(Environment.class)
+        String text = beans.getBean(Environment.class)
                 .resolveRequiredPlaceholders(value)
                 .strip();
+        BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
+        Object result = expressions == null ? text : expressions.evaluate(text, new BeanExpressionContext(beans, null));
+        require(
+                result instanceof Duration || (result != null && BeanUtils.isSimpleValueType(result.getClass())),
+                "The expression " + text + " gives " + result + ". Make it give one text, number or duration");
+        return String.valueOf(result).strip();
+    }
+
+    boolean isEnabled(String attribute) {
+        String value = resolve(attribute);
+        require(value.matches("(?i)true|false"), "enabled is \"" + value + "\". Use true or false");
+        return Boolean.parseBoolean(value);
+    }
+
+    /** Returns the tags by which Spring's own observations identify a method. */
+    KeyValues tags() {
+        return KeyValues.of("code.namespace", beanType.getName(), "code.function", declared.getName());
     }
 
     /** Returns the bean that an attribute names, or {@code unset} if the attribute is empty. */

@@ -1,5 +1,6 @@
 package io.zab.spring.internal.method;
 
+import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.queue.QueueConsumer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,6 +23,14 @@ record Binding(String name, Supplier<Running> starter) {
         @Override
         public CompletableFuture<Void> stop() {
             return consumer.stop();
+        }
+    }
+
+    /** A started job. */
+    record Scheduled(String name, JobRunner runner) implements Running {
+        @Override
+        public CompletableFuture<Void> stop() {
+            return runner.stop();
         }
     }
 }

@@ -13,6 +13,7 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.spring.ZabListener;
 import io.zab.spring.internal.json.JacksonCodecs;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -23,7 +24,11 @@ final class ListenerMethods {
 
     private ListenerMethods() {}
 
-    static Binding bind(BeanMethod method, ZabListener annotation, Coordination zab) {
+    /** Returns null if the listener is disabled. */
+    static @Nullable Binding bind(BeanMethod method, ZabListener annotation, Coordination zab, MethodCalls calls) {
+        if (!method.isEnabled(annotation.enabled())) {
+            return null;
+        }
         require(
                 method.parameterCount() == 1,
                 "The method has " + method.parameterCount() + " parameters. Declare one: the payload or a Delivery");
@@ -37,10 +42,11 @@ final class ListenerMethods {
         QueueOptions bounds = attempts.isEmpty()
                 ? QueueOptions.defaults()
                 : QueueOptions.defaults().maxAttempts(count("maxAttempts", attempts, Integer.MAX_VALUE));
-        ConsumerOptions options =
-                method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults());
+        ConsumerOptions options = calls.complete(
+                method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults()), name);
         WorkQueue<Object> queue = zab.queue(name, codec(method, method.resolve(annotation.codec()), payload), bounds);
-        MessageHandler<Object> handler = delivery -> method.invoke(takesDelivery ? delivery : delivery.value());
+        MessageHandler<Object> handler = delivery ->
+                calls.call("zab.listener.execution", name, method, takesDelivery ? delivery : delivery.value());
         return new Binding(name, () -> new Binding.Consuming(queue.consume(concurrency, options, handler)));
     }
 

@@ -1,7 +1,6 @@
 package io.zab.spring.internal.method;
 
 import io.zab.recipes.Coordination;
-import io.zab.recipes.queue.QueueConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +55,7 @@ public final class MethodLifecycle
     public void afterSingletonsInstantiated() {
         Coordination zab = context.getBean(recipesBean, Coordination.class);
         context.getBeanFactory().registerDependentBean(recipesBean, beanName);
-        List<Binding> found = MethodScanner.scan(context.getBeanFactory(), zab, beanName);
+        List<Binding> found = MethodScanner.scan(context.getBeanFactory(), zab, new MethodCalls(context), beanName);
         synchronized (this) {
             bindings = found;
         }
@@ -92,11 +91,7 @@ public final class MethodLifecycle
     private void startIfReady() {
         if (running && refreshed && started.isEmpty()) {
             bindings.forEach(binding -> started.add(binding.starter().get()));
-            List<QueueConsumer> consumers = started.stream()
-                    .filter(Binding.Consuming.class::isInstance)
-                    .map(each -> ((Binding.Consuming) each).consumer())
-                    .toList();
-            context.getBeansOfType(ConsumerObserver.class).values().forEach(each -> each.onStarted(consumers));
+            context.getBeansOfType(StartObserver.class).values().forEach(each -> each.onStarted(started));
         }
     }
 
@@ -117,7 +112,7 @@ public final class MethodLifecycle
         CompletableFuture<Void> methods = beginStop();
         // After a failed refresh the bean may not exist, and getBean would start a node.
         if (context.getBeanFactory().getSingleton(recipesBean) instanceof Coordination recipes) {
-            recipes.finishBackgroundWork();
+            recipes.finishBackgroundWorkWithDefault(MethodCalls.shutdownTimeout(context.getEnvironment()));
         }
         methods.join();
     }

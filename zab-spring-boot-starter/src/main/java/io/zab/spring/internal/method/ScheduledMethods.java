@@ -7,12 +7,13 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;
-import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
 import io.zab.spring.ZabScheduled;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.ZoneId;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -21,8 +22,12 @@ import org.springframework.scheduling.annotation.Scheduled;
 final class ScheduledMethods {
     private ScheduledMethods() {}
 
-    /** Returns null if the job is disabled. */
-    static @Nullable Binding bind(BeanMethod method, ZabScheduled annotation, Coordination zab) {
+    /** Returns null if the job is disabled. The position among the method's annotations counts from 1. */
+    static @Nullable Binding bind(
+            BeanMethod method, ZabScheduled annotation, int position, Coordination zab, MethodCalls calls) {
+        if (!method.isEnabled(annotation.enabled())) {
+            return null;
+        }
         require(
                 method.parameterCount() == 0
                         || (method.parameterCount() == 1 && method.parameter().toClass() == JobRun.class),
@@ -30,29 +35,43 @@ final class ScheduledMethods {
         String cron = method.resolve(annotation.cron());
         String rate = method.resolve(annotation.fixedRate());
         String zone = method.resolve(annotation.zone());
-        require(cron.isEmpty() != rate.isEmpty(), "Set exactly one of cron and fixedRate");
-        require(zone.isEmpty() || rate.isEmpty(), "zone has no effect on fixedRate. Remove it, or use cron");
+        String delay = method.resolve(annotation.fixedDelay());
+        require(
+                Stream.of(cron, rate, delay).filter(each -> !each.isEmpty()).count() == 1,
+                "Set exactly one of cron, fixedRate and fixedDelay");
+        require(zone.isEmpty() || !cron.isEmpty(), "zone has an effect only on cron. Remove it, or use cron");
         if (cron.equals(Scheduled.CRON_DISABLED)) {
             return null;
         }
         String given = method.resolve(annotation.name());
-        String name = given.isEmpty() ? method.name() : given;
+        String name = given.isEmpty() ? method.name() + (position == 1 ? "" : "." + position) : given;
         JobOptions options = method.reference(annotation.options(), JobOptions.class, JobOptions.defaults());
-        Job job = zab.job(name, cron.isEmpty() ? every(rate) : Cron.of(cron, zone(zone)), options);
-        // The future of a stop does not complete while the task ignores its interrupt.
-        long stopMillis = options.stopTimeout().plusSeconds(1).toMillis();
-        return new Binding(name, () -> {
-            JobRunner runner = job.run(method::invoke);
-            return () -> runner.stop().copy().completeOnTimeout(null, stopMillis, TimeUnit.MILLISECONDS);
-        });
+        String initialDelay = method.resolve(annotation.initialDelay());
+        if (!initialDelay.isEmpty()) {
+            options = withDuration("initialDelay", initialDelay, options::initialDelay);
+        }
+        Schedule schedule;
+        if (!cron.isEmpty()) {
+            schedule = Cron.of(cron, zone(zone));
+        } else if (!rate.isEmpty()) {
+            schedule = withDuration("fixedRate", rate, Schedule::every);
+        } else {
+            schedule = withDuration("fixedDelay", delay, Schedule::fixedDelay);
+        }
+        Job job = zab.job(name, schedule, calls.complete(options, name));
+        return new Binding(
+                name,
+                () -> new Binding.Scheduled(name, job.run(run -> calls.call("zab.job.execution", name, method, run))));
     }
 
-    private static Schedule every(String rate) {
-        require(!rate.matches("[+-]?\\d+"), "fixedRate is \"" + rate + "\". Add a unit, as in 500ms, 30s or 5m");
+    private static <T> T withDuration(String attribute, String text, Function<Duration, T> use) {
+        require(
+                !text.matches("[+-]?0*[1-9]\\d*"),
+                attribute + " is \"" + text + "\". Add a unit, as in 500ms, 30s or 5m");
         try {
-            return Schedule.every(DurationStyle.detectAndParse(rate));
+            return use.apply(DurationStyle.detectAndParse(text));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("fixedRate is \"" + rate + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException(attribute + " is \"" + text + "\": " + e.getMessage(), e);
         }
     }
 

@@ -58,6 +58,7 @@ record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
             useFreeClientPort(context);
             return;
         }
+        TestHint.enable(context.getEnvironment());
         Binder binder = Binder.get(context.getEnvironment());
         if (binder.bind("zab.standalone", String.class).isBound()
                 && !binder.bind(DATA_DIR, String.class).isBound()) {

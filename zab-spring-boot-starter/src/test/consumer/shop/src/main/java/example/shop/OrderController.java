@@ -3,8 +3,7 @@ package example.shop;
 import io.zab.embedded.Zab;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.TextCodecs;
-import io.zab.recipes.queue.WorkQueue;
-import io.zab.spring.JsonCodecs;
+import io.zab.spring.ZabTemplate;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -15,12 +14,12 @@ import org.springframework.web.server.ResponseStatusException;
 @RestController
 class OrderController {
     private final Zab zab;
-    private final WorkQueue<Order> orders;
+    private final ZabTemplate template;
     private final Setting<Integer> maxItems;
 
-    OrderController(Zab zab, JsonCodecs json) {
+    OrderController(Zab zab, ZabTemplate template) {
         this.zab = zab;
-        orders = zab.queue("orders", json.of(Order.class));
+        this.template = template;
         maxItems = zab.config().setting("max-items", TextCodecs.integers(), 10);
     }
 
@@ -29,7 +28,7 @@ class OrderController {
         if (order.items() > maxItems.get()) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Too many items");
         }
-        orders.offer(order).join();
+        template.send("orders", order);
     }
 
     @PutMapping("/max-items")

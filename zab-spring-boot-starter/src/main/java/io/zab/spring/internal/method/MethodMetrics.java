@@ -4,18 +4,21 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.ZabNode;
 import io.zab.micrometer.ConsumerMetrics;
+import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.queue.QueueConsumer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Publishes the meters of the listener methods, whose consumers start after Spring has bound the registries. */
-public final class ListenerMetrics implements MeterBinder, ConsumerObserver, AutoCloseable {
+/** Publishes the meters of the annotated methods, which start after Spring has bound the registries. */
+public final class MethodMetrics implements MeterBinder, StartObserver, AutoCloseable {
     private final ZabNode node;
+    private final List<RecipeMetrics> recipes;
     private final List<MeterRegistry> registries = new ArrayList<>();
     private ConsumerMetrics current;
 
     /** Creates the binder, which has no meters until the consumers start. */
-    public ListenerMetrics(ZabNode node) {
+    public MethodMetrics(ZabNode node, List<RecipeMetrics> recipes) {
+        this.recipes = recipes;
         this.node = node;
         this.current = new ConsumerMetrics(node, List.of());
     }
@@ -27,7 +30,15 @@ public final class ListenerMetrics implements MeterBinder, ConsumerObserver, Aut
     }
 
     @Override
-    public synchronized void onStarted(List<QueueConsumer> consumers) {
+    public synchronized void onStarted(List<Binding.Running> started) {
+        List<QueueConsumer> consumers = new ArrayList<>();
+        for (Binding.Running each : started) {
+            if (each instanceof Binding.Consuming listener) {
+                consumers.add(listener.consumer());
+            } else if (each instanceof Binding.Scheduled job) {
+                recipes.forEach(metrics -> metrics.publishLastSuccess(job.name()));
+            }
+        }
         current.close();
         current = new ConsumerMetrics(node, consumers);
         registries.forEach(current::bindTo);

@@ -1,0 +1,133 @@
+package io.zab.spring.internal.method;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.zab.recipes.Limits;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.queue.ConsumerOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.util.ReflectionUtils;
+
+/** Applies the application's shutdown timeout, threads, decorators and observations to the annotated methods. */
+final class MethodCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(MethodCalls.class);
+
+    private final Duration shutdownTimeout;
+    private final boolean virtual;
+    private final @Nullable ClassLoader loader;
+    private final ObservationRegistry observations;
+    private final List<TaskDecorator> decorators;
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    MethodCalls(ApplicationContext context) {
+        shutdownTimeout = shutdownTimeout(context.getEnvironment());
+        virtual = Runtime.version().feature() >= 21
+                && context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false);
+        loader = context.getClassLoader();
+        observations = context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
+        ObjectProvider<TaskDecorator> beans = context.getBeanProvider(TaskDecorator.class);
+        // Spring Boot 3 gives its scheduler only a unique decorator, and Spring Boot 4 all of them.
+        decorators = SpringBootVersion.getVersion().startsWith("3.")
+                ? Stream.ofNullable(beans.getIfUnique()).toList()
+                : beans.orderedStream().toList();
+    }
+
+    static Duration shutdownTimeout(Environment environment) {
+        Duration timeout = Binder.get(environment)
+                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                .orElseGet(() -> Duration.ofSeconds(30));
+        return Duration.ofMillis(Math.max(0, Math.min(timeout.toMillis(), Limits.DELAY.toMillis())));
+    }
+
+    /** Fills in what the options leave at its default. */
+    JobOptions complete(JobOptions given, String job) {
+        JobOptions options = given.stopTimeout().equals(JobOptions.defaults().stopTimeout())
+                ? given.stopTimeout(shutdownTimeout)
+                : given;
+        return virtual && options.threadFactory().isEmpty() ? options.threadFactory(virtualThreads(job)) : options;
+    }
+
+    /** Fills in what the options leave at its default. */
+    ConsumerOptions complete(ConsumerOptions given, String queue) {
+        ConsumerOptions options =
+                given.closeTimeout().equals(ConsumerOptions.defaults().closeTimeout())
+                        ? given.closeTimeout(shutdownTimeout)
+                        : given;
+        if (!virtual || options.executor().isPresent()) {
+            return options;
+        }
+        ThreadFactory threads = virtualThreads(queue);
+        return options.executor(task -> {
+            Thread thread = threads.newThread(task);
+            thread.setContextClassLoader(loader);
+            thread.start();
+        });
+    }
+
+    private static ThreadFactory virtualThreads(String name) {
+        return new VirtualThreadTaskExecutor("zab-" + name + "-").getVirtualThreadFactory();
+    }
+
+    /** Calls the method, and throws what it throws even if a decorator catches that. */
+    void call(String observation, String name, BeanMethod method, Object argument) throws Exception {
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        AtomicBoolean returned = new AtomicBoolean();
+        Runnable task = decorate(() -> {
+            try {
+                Observation.createNotStarted(observation, observations)
+                        .contextualName(name)
+                        .lowCardinalityKeyValues(method.tags().and("name", name))
+                        .observeChecked(() -> method.invoke(argument));
+                returned.set(true);
+            } catch (Exception | Error e) {
+                failure.set(e);
+                ReflectionUtils.rethrowRuntimeException(e);
+            }
+        });
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            if (returned.get() || failure.get() == null) {
+                throw e;
+            }
+        }
+        if (!returned.get()) {
+            Throwable thrown = failure.get();
+            ReflectionUtils.rethrowException(
+                    thrown != null
+                            ? thrown
+                            : new IllegalStateException("A TaskDecorator did not run " + method.name()
+                                    + ". Make it run the task on the calling thread"));
+        }
+    }
+
+    private Runnable decorate(Runnable call) {
+        Runnable task = call;
+        for (TaskDecorator decorator : decorators) {
+            try {
+                task = decorator.decorate(task);
+            } catch (RuntimeException e) {
+                // A decorator that was written for web requests must not turn every message into a dead letter.
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("Jobs and listeners run without the TaskDecorator {} whenever it throws", decorator, e);
+                }
+            }
+        }
+        return task;
+    }
+}

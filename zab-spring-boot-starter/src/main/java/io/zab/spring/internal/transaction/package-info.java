@@ -1,0 +1,5 @@
+/** Ties jobs, listeners and offers to Spring's transactions. It is used only if the application has spring-tx. */
+@NullMarked
+package io.zab.spring.internal.transaction;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,197 @@
+package io.zab.spring;
+
+import static io.zab.spring.Contexts.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import io.zab.Codec;
+import io.zab.embedded.Zab;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRun;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.job.Schedule;
+import io.zab.spring.AnnotatedMethodsTest.Events;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.task.TaskDecorator;
+
+/** Applies Spring's expressions, observations, decorators, threads and shutdown timeout to jobs and listeners. */
+@Tag("integration")
+class MethodSettingsTest {
+    @TempDir
+    Path directory;
+
+    private final Events events = new Events();
+
+    record Repeated(Events events) {
+        @ZabScheduled(fixedDelay = "1h", enabled = "false")
+        @ZabScheduled(fixedDelay = "#{T(java.time.Duration).ofHours(1)}", initialDelay = "0")
+        @ZabScheduled(fixedDelay = "1h", initialDelay = "1h")
+        void run(JobRun run) {
+            events.add(run.name());
+        }
+
+        @ZabListener(value = "off", enabled = "${listen:false}")
+        @ZabListener(value = "#{'${queue:A}'.toLowerCase()}", concurrency = "#{1 + 1}")
+        @ZabListener("b")
+        void handle(String text) {
+            events.add(text);
+        }
+    }
+
+    @Test
+    void eachRepeatedAnnotationFollowsItsExpressionsAndItsSwitch() {
+        application().withBean("bean", Repeated.class, events).run(context -> {
+            List.of("off", "a", "b")
+                    .forEach(queue -> context.getBean(ZabTemplate.class).send(queue, queue));
+
+            assertThat(List.of(events.next(), events.next(), events.next())).containsOnly("bean.run.2", "a", "b");
+            assertThat(context.getBean(Zab.class).overview().jobs())
+                    .map(JobStatus::name)
+                    .containsOnly("bean.run.2", "bean.run.3");
+        });
+        assertThat(events.queue).isEmpty();
+    }
+
+    interface Work {
+        void run() throws Exception;
+    }
+
+    record Both(Work work) {
+        @ZabScheduled(name = "job", fixedDelay = "1h")
+        void run() throws Exception {
+            work.run();
+        }
+
+        @ZabListener(value = "queue", maxAttempts = "1")
+        void handle(String text) throws Exception {
+            work.run();
+        }
+    }
+
+    @Test
+    void callsAreObservedAndTheJobPublishesItsLastSuccess() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        both(() -> events.add(observations.getCurrentObservation() != null))
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    context.getBeanProvider(MeterBinder.class).forEach(binder -> binder.bindTo(meters));
+                    assertThat(eventsOfBoth(context)).containsOnly(true);
+                    await(
+                            "the job has succeeded",
+                            () -> meters.get("zab.jobs.last.success")
+                                            .tag("name", "job")
+                                            .gauge()
+                                            .value()
+                                    > 0);
+                });
+
+        assertThat(meters.get("zab.job.execution").tag("name", "job").timer().count())
+                .isOne();
+        assertThat(meters.get("zab.listener.execution")
+                        .tag("name", "queue")
+                        .timer()
+                        .count())
+                .isOne();
+    }
+
+    @Test
+    void decoratorThatCatchesAFailureDoesNotAcknowledgeTheMessage() {
+        TaskDecorator catching = task -> () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                events.add("caught");
+            }
+        };
+        Work failing = () -> {
+            throw new Exception("Thrown by the test");
+        };
+        both(failing).withBean(TaskDecorator.class, () -> catching).run(context -> {
+            assertThat(eventsOfBoth(context)).containsOnly("caught");
+            var queue = context.getBean(Zab.class).queue("queue", Codec.bytes());
+            await("it is a dead letter", () -> queue.stats().get().dead() == 1);
+        });
+    }
+
+    @Test
+    void decoratorThatCannotDecorateIsSkipped() {
+        TaskDecorator needsRequest = task -> {
+            throw new IllegalStateException("Thrown by the test");
+        };
+        both(() -> events.add("ran"))
+                .withBean(TaskDecorator.class, () -> needsRequest)
+                .run(context -> assertThat(eventsOfBoth(context)).containsOnly("ran"));
+    }
+
+    @Test
+    void callsUseVirtualThreadsIfTheJdkHasThem() {
+        boolean supported = Runtime.version().feature() >= 21;
+        both(() -> events.add(supported
+                        && (boolean) Thread.class.getMethod("isVirtual").invoke(Thread.currentThread())))
+                .withPropertyValues("spring.threads.virtual.enabled=true")
+                .run(context -> assertThat(eventsOfBoth(context)).containsOnly(supported));
+    }
+
+    @Test
+    void springsShutdownTimeoutAppliesUnlessTheOptionsSetOne() {
+        CountDownLatch interrupted = new CountDownLatch(4);
+        Work endless = () -> {
+            events.add("started");
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                interrupted.countDown();
+            }
+        };
+        both(endless)
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=0")
+                .run(context -> {
+                    assertThat(eventsOfBoth(context)).containsOnly("started");
+                    Zab zab = context.getBean(Zab.class);
+                    Schedule hourly = Schedule.fixedDelay(Duration.ofHours(1));
+                    zab.job("in code", hourly, JobOptions.defaults()).run(run -> endless.run());
+                    zab.queue("other", Codec.bytes()).consume(1, delivery -> endless.run());
+                    context.getBean(ZabTemplate.class).send("other", "text");
+                    // This timeout ends before zab's defaults would.
+                    zab.job("own timeout", hourly, JobOptions.defaults().stopTimeout(Duration.ofSeconds(9)))
+                            .run(run -> {
+                                events.add("started");
+                                interrupted.await();
+                                zab.counter("late").addAndGet(1).get();
+                                events.add("finished");
+                            });
+                    assertThat(List.of(events.next(), events.next(), events.next()))
+                            .containsOnly("started");
+                });
+
+        assertThat(events.queue).containsExactly("finished");
+    }
+
+    private List<Object> eventsOfBoth(ApplicationContext context) throws InterruptedException {
+        context.getBean(ZabTemplate.class).send("queue", "text");
+        return List.of(events.next(), events.next());
+    }
+
+    private ApplicationContextRunner both(Work work) {
+        return application().withBean(Both.class, work);
+    }
+
+    private ApplicationContextRunner application() {
+        return Contexts.standalone(directory).withBean(ObjectMapper.class, () -> new ObjectMapper());
+    }
+}
