@@ -54,7 +54,8 @@ import java.util.function.Consumer;
  *
  * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain Coordination#finishBackgroundWork() finishes
  * its background work}. It stays open, because the application's own shutdown hooks may use it. Call {@link #close()} in
- * such a hook to also free its holds at once and transfer its leadership.
+ * such a hook to also free its holds at once and transfer its leadership. {@link System#exit} does not wait for background
+ * work, so call {@code close()} before it.
  */
 public final class Zab implements AutoCloseable {
     /** Starts the work that {@link #finishBackgroundWork()} ends. */
@@ -68,7 +69,7 @@ public final class Zab implements AutoCloseable {
         this.managed = managed;
         this.recipes = managed.coordination();
         this.own = recipes.newScope();
-        this.shutdownHook = new Thread(recipes::finishBackgroundWork, "zab-shutdown");
+        this.shutdownHook = new ShutdownHook(recipes::finishBackgroundWork);
     }
 
     private Zab finishingOnShutdown() {
