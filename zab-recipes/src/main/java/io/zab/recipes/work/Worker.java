@@ -9,7 +9,8 @@ public interface Worker extends AutoCloseable {
     /**
      * Returns a future that completes when the worker has first joined. It fails if the group rejects the worker, for
      * example with a {@link NameConflictException}, or if the worker or the node ends first. While the recipes' memory
-     * is full, the worker keeps trying.
+     * is full, it fails with a {@code LimitExceededException}, but the worker keeps trying until it is closed. Call this
+     * method again to wait for the next attempt.
      */
     CompletableFuture<Void> joined();
 

@@ -79,9 +79,8 @@ class MemoryBudgetTest {
 
         assertThat(fits(store.txn().put("a", new byte[1000]).delete("absent").commit()))
                 .isFalse();
-        CompletableFuture<Long> registered = store.register("a", new byte[1000]).registered();
-        cluster.advance(Duration.ofSeconds(3));
-        assertThat(registered).isNotDone();
+        Registration registration = store.register("a", new byte[1000]);
+        assertThat(fits(registration.registered())).isFalse();
         assertThat(fits(queue("jobs").offer("job"))).isFalse();
         assertThat(cluster.await(store.get("a"))).isEmpty();
         assertThat(cluster.usedBytes()).as("only a session was added").isLessThan(used + 500);
@@ -92,7 +91,7 @@ class MemoryBudgetTest {
         assertThat(cluster.await(store.delete("fill/0"))).isTrue();
 
         assertThat(fits(store.put("a", new byte[Limits.VALUE_BYTES]))).isTrue();
-        assertThat(fits(registered)).isTrue();
+        assertThat(fits(registration.registered())).isTrue();
     }
 
     @Test
@@ -205,12 +204,13 @@ class MemoryBudgetTest {
         CompletableFuture<Boolean> ran = runJob();
         cluster.advance(Duration.ofSeconds(10));
         assertThat(fits(cluster.zab(1).lock("lock").acquire())).isFalse();
-        assertThat(worker.joined()).isNotDone();
+        assertThat(fits(worker.joined())).isFalse();
         assertThat(ran).isNotDone();
 
         cluster.await(store.delete("fill/0"));
         cluster.advance(Duration.ofSeconds(20));
 
+        assertThat(fits(worker.joined())).isTrue();
         assertThat(started).containsExactly("shard");
         assertThat(ran).isDone();
     }

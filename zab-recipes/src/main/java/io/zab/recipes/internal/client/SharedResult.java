@@ -5,6 +5,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,11 @@ public final class SharedResult<T extends @Nullable Object> {
         decide(null, cause);
     }
 
+    /** Fails the futures that wait now, and leaves the result open for later ones. */
+    public void failWaiting(Throwable cause) {
+        endSubscriptions(future -> future.completeExceptionally(cause));
+    }
+
     private void decide(@Nullable T result, @Nullable Throwable cause) {
         if (decided) {
             return;
@@ -89,10 +95,14 @@ public final class SharedResult<T extends @Nullable Object> {
         decided = true;
         value = result;
         failure = cause;
+        endSubscriptions(this::deliverTo);
+    }
+
+    private void endSubscriptions(Consumer<ZabFuture<T>> completion) {
         for (Subscriber subscriber : subscribers) {
             ZabFuture<T> future = subscriber.get();
             if (future != null && !future.isDone()) {
-                future.decide(() -> deliverTo(future));
+                future.decide(() -> completion.accept(future));
             }
         }
         subscribers.clear();

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.config;
 import io.zab.NodeClosedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionTask;
@@ -120,6 +121,9 @@ final class Registrations implements StateListener {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
             } else if (!client.isClosed()) {
+                if (failure instanceof LimitExceededException) {
+                    registered.failWaiting(failure); // The waiting caller may be the one that would free the memory.
+                }
                 if (!warned) {
                     warned = true;
                     LOG.warn("Cannot register key {} yet; trying again: {}", Checks.quote(key), failure.getMessage());

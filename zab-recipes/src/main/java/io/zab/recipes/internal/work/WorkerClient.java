@@ -174,7 +174,9 @@ final class WorkerClient extends Claim implements Worker {
         member = false;
         boolean rejected = !everJoined
                 && (failure instanceof NameConflictException || failure instanceof PayloadTooLargeException);
-
+        if (failure instanceof LimitExceededException) {
+            joined.failWaiting(failure); // The waiting caller may be the one that would free the memory.
+        }
         if (rejected || (failure instanceof NotAppliedException && !client.isClosed())) {
             LOG.warn("Cannot join {}{}: {}", label(), rejected ? "" : " yet", failure.getMessage());
         }
