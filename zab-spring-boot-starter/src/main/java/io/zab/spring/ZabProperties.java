@@ -93,7 +93,8 @@ record ZabProperties(
     /**
      * The options of the TCP transport.
      *
-     * @param bindHost Address to listen on, such as 0.0.0.0. The default is this node's host in zab.peers.
+     * @param bindHost Address to listen on, such as 0.0.0.0. The default is this node's host in zab.peers. An empty
+     *     value means loopback.
      * @param bindPort Port to listen on. The default is this node's port in zab.peers.
      * @param queueMax Limit of the send queue to each peer. The default is 32MB.
      * @param threads Number of network threads. The default is 2, or 1 on a single processor.

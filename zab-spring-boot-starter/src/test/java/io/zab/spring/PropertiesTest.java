@@ -2,6 +2,7 @@ package io.zab.spring;
 
 import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Timeouts;
 import io.zab.ZabNode;
@@ -13,6 +14,9 @@ import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -279,5 +283,18 @@ class PropertiesTest {
             description.append(analysis.getDescription());
         });
         return description.toString();
+    }
+
+    @Test
+    void emptyBindHostListensOnLoopbackInsteadOfThePeerAddress() {
+        String peer = Contexts.peers(1);
+        int port = Integer.parseInt(peer.substring(peer.lastIndexOf(':') + 1));
+        Contexts.node(1, "1=127.0.0.2:" + port, directory)
+                .withPropertyValues("zab.transport.bind-host=")
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    assertThatThrownBy(() -> new ServerSocket(port, 1, InetAddress.getByName("localhost")).close())
+                            .isInstanceOf(BindException.class);
+                });
     }
 }

@@ -35,7 +35,9 @@ public final class TransportSettings {
 
     void read(Values values) {
         if (bean == null) {
-            values.apply(Key.BIND_HOST, values::text, builder::bindHost);
+            // In Spring, an empty host means loopback. Taking it as unset would open the port to the network.
+            boolean keepsEmpty = values.launcher() == Launcher.SPRING;
+            values.apply(Key.BIND_HOST, keepsEmpty ? values::textOrEmpty : values::text, builder::bindHost);
             values.apply(Key.BIND_PORT, values::integer, builder::bindPort);
             values.apply(Key.THREADS, values::integer, builder::threads);
             values.apply(Key.QUEUE_MAX, values::bytes, builder::queueBytesMax);
