@@ -1,5 +1,7 @@
 package io.zab;
 
+import java.util.Optional;
+
 /**
  * Receives the lifecycle and cluster events of the node that hosts a {@link Mount}. It is meant for libraries built on
  * zab; an application uses {@link ZabNodeBuilder#listener}.
@@ -15,6 +17,14 @@ public interface MountListener extends NodeListener {
      */
     default int automaticVersionMax() {
         return Integer.MAX_VALUE;
+    }
+
+    /**
+     * Returns why the mount cannot serve until an operator acts; empty if it can. The node keeps running and voting, but
+     * {@link NodeHealth#ready()} fails. Any thread may call it, and it must neither block nor throw.
+     */
+    default Optional<String> outOfServiceReason() {
+        return Optional.empty();
     }
 
     /** Called once by {@link ZabNodeBuilder#start()}, before any command is applied and before any other event. */

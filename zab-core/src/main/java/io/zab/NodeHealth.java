@@ -92,7 +92,8 @@ public final class NodeHealth {
      * Returns whether the node serves requests, is a voting member or an observer, and is not closing.
      *
      * <p>The check does not wait for {@linkplain Mount mounts} to become active. That needs the mount on every voter, so
-     * a rolling upgrade that waited for it on the first node would never finish.
+     * a rolling upgrade that waited for it on the first node would never finish. It fails if a mount is {@linkplain
+     * MountListener#outOfServiceReason() out of service}.
      */
     public Check ready() {
         return ready;

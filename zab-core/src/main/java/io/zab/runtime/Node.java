@@ -244,8 +244,13 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public NodeHealth health() {
-        return health.check(
+        NodeHealth own = health.check(
                 status(), board.members(), board.age(), board.replicas().progress(), closing.get());
+        return mountEvents
+                .outOfServiceReason()
+                .filter(reason -> own.ready().ok())
+                .map(reason -> new NodeHealth(own.live(), NodeHealth.Check.failed(reason), own.safeToRestart()))
+                .orElse(own);
     }
 
     @Override

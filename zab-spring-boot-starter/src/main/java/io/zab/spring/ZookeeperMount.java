@@ -97,7 +97,7 @@ final class ZookeeperMount implements OptionalMount {
         }
     }
 
-    /** An application that did not wait would look healthy after a failed import, although it admits no client. */
+    /** An application that did not wait would keep running after a failed import, although it admits no client. */
     private static Duration importTimeout(ZabProperties node) {
         if (!node.startupTimeout().isZero()) {
             return node.startupTimeout();

@@ -179,7 +179,8 @@ public final class ZkServerBuilder {
 
     /**
      * Fills an empty tree from a file of {@code zookeeper export}. This node admits no client until the import has
-     * finished; {@link ZkServer#awaitReady} reports a failure. Give every node the same file, so that none serves the empty
+     * finished; {@link ZkServer#awaitReady} and the node's readiness check report a failure.
+     * Give every node the same file, so that none serves the empty
      * tree. Once the cluster has imported a file, a start with that file imports nothing.
      */
     public ZkServerBuilder importTree(Path file) {

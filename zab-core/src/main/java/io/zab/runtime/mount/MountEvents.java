@@ -6,6 +6,7 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.StopSignal;
 import io.zab.transport.LinkLoss;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -61,5 +62,12 @@ public final class MountEvents {
         if (reset.remove(peer)) {
             publish(listener -> listener.onPeerGone(peer));
         }
+    }
+
+    /** Returns the reason of the first mount that is out of service. */
+    public Optional<String> outOfServiceReason() {
+        return mounts.stream()
+                .flatMap(mount -> mount.listener().outOfServiceReason().stream())
+                .findFirst();
     }
 }

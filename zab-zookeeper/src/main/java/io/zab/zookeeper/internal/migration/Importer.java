@@ -64,6 +64,11 @@ public final class Importer {
         Optional.ofNullable(thread).ifPresent(Thread::interrupt);
     }
 
+    /** Returns why the import has failed, if it has. */
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure).map(Throwable::getMessage);
+    }
+
     /** Waits for the end of the import, and throws {@link ZabException} if it failed. */
     public void await(Duration timeout) throws TimeoutException, InterruptedException {
         if (!ended.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {

@@ -192,6 +192,11 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
 
     // ---- Queries
 
+    @Override
+    public Optional<String> outOfServiceReason() {
+        return Optional.ofNullable(importer).flatMap(Importer::failure);
+    }
+
     public Optional<InetSocketAddress> plainAddress() {
         return Optional.ofNullable(plainAddress);
     }

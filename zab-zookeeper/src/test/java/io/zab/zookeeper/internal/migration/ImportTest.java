@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
 import io.zab.MountHost;
+import io.zab.NodeHealth;
 import io.zab.StartException;
 import io.zab.ZabException;
 import io.zab.ZabNode;
@@ -290,6 +291,10 @@ class ImportTest {
                 .isInstanceOf(ZabException.class)
                 .hasMessageContaining("the tree is not empty");
         assertAdmitsNoClient(refusing);
+        NodeHealth health = nodes.get(0).health();
+        assertThat(health.live().ok()).isTrue();
+        assertThat(health.ready().ok()).isFalse();
+        assertThat(health.ready().reason()).contains("the tree is not empty");
         assertThat(refusing.status().zxid()).isEqualTo(zxid);
         stopNodes();
     }
