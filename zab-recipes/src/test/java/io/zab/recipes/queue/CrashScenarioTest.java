@@ -2,7 +2,12 @@ package io.zab.recipes.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
+import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
 @Timeout(120)
@@ -208,5 +214,30 @@ class CrashScenarioTest {
                         cause -> assertThat(cause).endsWith("handlerTimeout of PT1S"),
                         cause -> assertThat(cause).isEqualTo("not for me"),
                         cause -> assertThat(cause).startsWith("Cannot decode it: "));
+    }
+
+    @Test
+    void singleRetryThatHoldsItsQueueUpIsLogged() {
+        offer("stuck", "hangs");
+        crashTwiceHolding("stuck");
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            queue(3, "stuck").consume(8, options, each -> cluster.advance(Duration.ofSeconds(130)));
+            runHandlers();
+            cluster.advance(Duration.ofSeconds(70));
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(level);
+        }
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("stuck") && line.contains("handlerTimeout"))
+                .hasSize(2);
     }
 }

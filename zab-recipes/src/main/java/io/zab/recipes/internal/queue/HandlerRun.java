@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class HandlerRun<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int EXTENSIONS_PER_LEASE = 3;
+    private static final long ISOLATION_WARNING_NANOS = Duration.ofMinutes(1).toNanos();
 
     enum Outcome {
         SUCCEEDED,
@@ -74,12 +75,25 @@ final class HandlerRun<T> {
             execute(threads);
             return;
         }
+        watchIsolation();
         // A crash can make this message a dead letter only once the cluster knows that it has arrived.
         sendExtension(failure -> {
             if (failure != null) {
                 onDeliveryEnded();
             } else if (!finished) {
                 execute(threads);
+            }
+        });
+    }
+
+    private void watchIsolation() {
+        client.scheduler().after(ISOLATION_WARNING_NANOS, () -> {
+            if (queue.queues.isLeased(id, message.token()) && session.isValid()) {
+                LOG.warn(
+                        "Message {} of {} is retried singly after crashes, and its handler has not returned. This node takes no other message of that queue meanwhile. Set a handlerTimeout to limit that",
+                        id,
+                        queue.label());
+                watchIsolation();
             }
         });
     }
