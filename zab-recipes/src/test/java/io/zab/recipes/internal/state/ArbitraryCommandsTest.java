@@ -15,9 +15,11 @@ import io.zab.recipes.internal.job.UnlaunchedRuns;
 import io.zab.recipes.internal.latch.LatchState;
 import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.queue.TimedOffers;
 import io.zab.recipes.internal.work.WorkCommand;
 import io.zab.recipes.internal.work.WorkExtension;
 import io.zab.recipes.internal.work.WorkState;
@@ -61,6 +63,9 @@ class ArbitraryCommandsTest {
             Map.entry(7, LatchState.Command.class),
             Map.entry(8, BarrierState.Command.class),
             Map.entry(16, JobCommand.class),
+            Map.entry(32, Upgrade.Command.class),
+            Map.entry(35, AttemptCommand.class),
+            Map.entry(51, TimedOffers.Command.class),
             Map.entry(48, UnlaunchedRuns.Command.class),
             Map.entry(18, LockExtension.Command.class),
             Map.entry(19, ExtendedCommand.class),
@@ -85,7 +90,7 @@ class ArbitraryCommandsTest {
             counter = 0;
             live = newState();
             ReplicatedState restored = newState();
-            for (int i = 0; i < 800; i++) {
+            for (int i = 0; i < 1000; i++) {
                 peer = 1 + random.nextInt(2);
                 code = pick(CODES);
                 Object command = arbitrary(COMMANDS.get(code), "");
@@ -115,6 +120,8 @@ class ArbitraryCommandsTest {
                 .hasSizeGreaterThan(30)
                 .contains(
                         JobCommand.Finish.class,
+                        AttemptCommand.ConsumerTake.class,
+                        TimedOffers.Command.Release.class,
                         LockExtension.Command.Revoke.class,
                         ExtendedCommand.KeyedOffer.class,
                         WorkExtension.Command.JoinAs.class);

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * this test needs a new mount version.
  *
  * <p>A fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot
- * after the last one. The records are arbitrary commands of every kind, including malformed ones.
+ * after the last one. The records are arbitrary commands of every kind, including malformed ones. Version 3 also has
+ * the logs of scenarios with runs that are given back, crashes of consumers and timed offers.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -39,7 +40,7 @@ class StoredFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void storedLogsReplayToTheirStoredSnapshots(int version) throws IOException {
         try (DataInputStream in = new DataInputStream(
                 new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {
