@@ -4,9 +4,9 @@ import io.zab.Zxid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Classifies the log's files using their names and {@code meta}.
@@ -56,7 +56,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         List<SegmentName> current = withoutTruncated(segments);
         checkComplete(disk, current, meta);
         List<SegmentName> chain = current.subList(firstAfterGap(disk, current, meta.base()), current.size());
-        segments.removeAll(Set.copyOf(chain));
+        segments.removeAll(new LinkedHashSet<>(chain));
         segments.forEach(segment -> leftovers.add(segment.path()));
         leftovers.sort(null);
         return new SegmentChain(chain, leftovers);

@@ -25,8 +25,8 @@ class JobScenarioTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions DEFAULTS = JobOptions.defaults();
 
-    private final ScriptedCluster cluster = new ScriptedCluster();
-    private final ScriptedJob job = new ScriptedJob(cluster);
+    private ScriptedCluster cluster = new ScriptedCluster();
+    private ScriptedJob job = new ScriptedJob(cluster);
 
     private static Schedule schedule(Function<Instant, Optional<Instant>> next) {
         return new Schedule() {
@@ -166,6 +166,9 @@ class JobScenarioTest {
 
     @Test
     void knownJobGetsItsRunnerBackWhileTheMemoryBudgetIsUsedUp() {
+        // Later versions keep a reserve for jobs, which the configuration store cannot use up.
+        cluster = ScriptedCluster.atVersion(2);
+        job = new ScriptedJob(cluster);
         RunnerClient runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(1);
         cluster.await(runner.stop());
