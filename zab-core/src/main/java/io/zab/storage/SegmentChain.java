@@ -102,7 +102,8 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
                 }
                 end = GroupHeader.align(at + GroupHeader.BYTES + Math.max(0, header.length()));
             }
-            return Groups.endAt(window, end, name);
+            // A crash, or a copy made during a write, can leave parts of a group without its header.
+            return name.isRecycled() || window.isZero(end, window.load(end, GroupHeader.BYTES));
         } catch (Corruption e) {
             return false;
         }

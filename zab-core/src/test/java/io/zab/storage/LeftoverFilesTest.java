@@ -72,6 +72,33 @@ class LeftoverFilesTest {
         }
     }
 
+    @Test
+    void leftoverThatWasCopiedDuringAWriteIsDropped() throws IOException {
+        CrashingDisk disk = new CrashingDisk();
+        String first = new SegmentName(Zxid.NONE, 1).path();
+        byte[] copy;
+        try (DiskStore store = open(disk, SEGMENT_BYTES)) {
+            promise(store, 1);
+            history.addAll(append(store, epoch(last(), 1)));
+            copy = disk.bytes(first).clone();
+            for (int i = 0; i < 6; i++) {
+                history.addAll(append(store, batch(last())));
+            }
+            base = last();
+            history.clear();
+            writeSnapshot(store, base);
+            store.perform(new StoreOp.PublishSnapshot(base, base));
+        }
+        try (DiskFile file = disk.open(first, true)) {
+            file.write(0, ByteBuffer.wrap(copy));
+            // The copy has the end of the next group, but zeros in place of its header.
+            file.write(4096, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+        }
+
+        assertRecovers(disk, "with the copy");
+        assertThat(disk.names()).doesNotContain(first);
+    }
+
     /** Only Windows refuses to rename or delete these files. */
     @Test
     void storeWorksAndRestartsWhileAnotherProgramReadsEveryFile(@TempDir Path root) throws IOException {
