@@ -122,8 +122,9 @@ public final class RequestedActivation {
     public String describeMissing(Collection<PeerId> voters) {
         SortedSet<PeerId> missing = needed(voters);
         missing.removeIf(peer -> versionOf(peer) >= own.version());
+        // Until this node's own reply is committed, the lack of the others shows only that commits are slow.
         return "version " + own.version() + " of " + own.label() + " is not active yet: "
-                + (missing.isEmpty()
+                + (missing.isEmpty() || missing.contains(self)
                         ? "its activation has not been committed"
                         : "peers " + missing + " have not confirmed that they run it. Every voter must be running, and"
                                 + " every voter and connected observer must be upgraded");

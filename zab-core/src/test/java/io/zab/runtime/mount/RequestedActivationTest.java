@@ -40,6 +40,16 @@ class RequestedActivationTest {
     }
 
     @Test
+    void namesNoPeerUntilItsOwnReplyIsCommitted() {
+        activation.request(0);
+        assertThat(activation.describeMissing(VOTERS)).endsWith("has not been committed");
+
+        requestAndReply();
+
+        assertThat(activation.describeMissing(VOTERS)).contains("peers [2]", "upgraded");
+    }
+
+    @Test
     void replayedReplyToAnEarlierRequestDoesNotCount() {
         activation.request(0);
         activation.onAnnouncement(OTHER, reply());

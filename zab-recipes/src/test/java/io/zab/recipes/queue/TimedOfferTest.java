@@ -94,6 +94,7 @@ class TimedOfferTest {
                 .hasMessageContaining("year 10000");
         cluster = ScriptedCluster.atVersion(2);
         assertThatThrownBy(() -> cluster.await(queue().offerAt("job", Instant.EPOCH)))
-                .hasMessageContaining("0.4.0");
+                .hasMessageContaining("0.4.0")
+                .hasMessageNotContaining("needs zab");
     }
 }

@@ -72,7 +72,7 @@ public final class VersionGate {
     }
 
     private DeadlinePassedException inactive() {
-        return new DeadlinePassedException("Not applied: this feature needs zab " + release + " on every node, and "
+        return new DeadlinePassedException("Not applied: this feature of zab " + release + " is unavailable, because "
                 + client.host().describeInactiveVersion());
     }
 
