@@ -43,6 +43,9 @@ final class PeerConnector {
     private @Nullable Future<?> redial;
     private boolean hintIsNext;
 
+    /** Whether the link is going down for a new one. Its pings then fail, although the id is not free. */
+    private boolean replacing;
+
     /** Whether every known address has refused, and the report of that waits for the attempt at the hint. */
     private boolean refusalDeferred;
 
@@ -207,7 +210,7 @@ final class PeerConnector {
                 } else {
                     old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
                     // The old link may have gone down earlier, and another may have come up since.
-                    if (link == null && (caller.theirs().listens() || !isListening())) {
+                    if (link == null && !replacing && (caller.theirs().listens() || !isListening())) {
                         decide(caller);
                     } else {
                         caller.refuse(Wire.Refusal.Kind.CROSSED, "another link was established first");
@@ -272,12 +275,14 @@ final class PeerConnector {
 
     void linkUp(Link up) {
         Link old = link;
+        replacing = true;
         if (old != null
                 && old.theirs.opening().boot().equals(up.theirs.opening().boot())) {
             old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost the link and is reconnecting");
         } else if (old != null) {
             old.breakAs(LinkLoss.REPLACED, secondProcessReason(up.theirs, old.theirs));
         }
+        replacing = false;
         if (redial != null) {
             redial.cancel(false);
             redial = null;

@@ -253,6 +253,30 @@ class SecondProcessTest {
     }
 
     @Test
+    void aWaitingProcessDoesNotReplaceAMemberThatReconnects() throws Exception {
+        two.hello(longTimeoutHello());
+        Hello member = hello(1);
+        try (RawPeer old = new RawPeer(address);
+                RawPeer again = new RawPeer(address);
+                RawPeer second = new RawPeer(address)) {
+            old.preface(1, 2).send(HelloCodec.encode(member, 1, "", claim(ProcessRank.SERVING)));
+            old.readPreface();
+            assertThat(old.read().hasHello()).isTrue();
+            old.ready();
+            two.link(1);
+            again.hello(member, 2).readPreface();
+            assertThat(again.read().hasHello()).isTrue();
+            second.hello(hello(1), 1);
+            assertThat(old.read().hasPing()).isTrue();
+
+            again.ready();
+
+            second.readPreface();
+            assertThat(second.read().hasRefusal()).isTrue();
+        }
+    }
+
+    @Test
     void anEmptyProcessDoesNotReplaceAMemberThatMissesOnePing() throws Exception {
         two.hello(longTimeoutHello());
         try (RawPeer old = new RawPeer(address);
