@@ -162,6 +162,26 @@ class TransactionsTest {
     }
 
     @Test
+    void failedOfferDoesNotSkipLaterCallbacksOfTheCommit() {
+        application().run(context -> {
+            context.getBean(Zab.class).counter("taken").addAndGet(1).get();
+            CountDownLatch evicted = new CountDownLatch(1);
+            Runnable work = () -> {
+                context.getBean(ZabTemplate.class).send("taken", "text");
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        evicted.countDown();
+                    }
+                });
+            };
+
+            assertThatThrownBy(() -> commit(Propagation.REQUIRED, work)).hasMessageContaining("has committed");
+            assertThat(evicted.getCount()).isZero();
+        });
+    }
+
+    @Test
     void interruptedThreadOffersALargeTransactionInOrder() {
         List<Integer> numbers = IntStream.range(0, 100).boxed().toList();
         application().run(context -> {

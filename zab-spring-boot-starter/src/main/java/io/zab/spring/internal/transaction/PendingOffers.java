@@ -59,8 +59,18 @@ public final class PendingOffers implements TransactionSynchronization {
         offers.subList(kept, offers.size()).clear();
     }
 
+    /** Offers come last, because a failure skips all later callbacks, such as the evictions of a cache. */
     @Override
-    public void afterCommit() {
+    public void beforeCompletion() {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                offerAll();
+            }
+        });
+    }
+
+    private void offerAll() {
         List<Offer> due = List.copyOf(offers);
         offers.clear();
         List<Offer> failed = new ArrayList<>();
@@ -96,7 +106,7 @@ public final class PendingOffers implements TransactionSynchronization {
     public void afterCompletion(int status) {
         if (status == STATUS_COMMITTED) {
             // Offers are left if another synchronization's afterCommit has thrown, or has sent them.
-            afterCommit();
+            offerAll();
         } else if (status == STATUS_UNKNOWN && !offers.isEmpty()) {
             LOG.error("Dropping {}, because the transaction's outcome is unknown", describe(offers));
         }
