@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
  * methods do not run, and creating the bean fails.
  *
  * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. One that throws instead of
- * returning a task, for example because it needs a web request, is skipped with a warning.
+ * returning a task, for example because it needs a web request, is skipped with a warning. All are skipped if one
+ * throws a {@code NullPointerException} before it calls the method.
  *
  * <p>When zab interrupts a call, its open transactions roll back, even if the method returns normally. To record
  * progress, catch the interrupt and use a new transaction before you restore the thread's interrupt status.

@@ -139,6 +139,16 @@ class MethodSettingsTest {
     }
 
     @Test
+    void decoratorThatMissesItsContextBeforeTheCallIsSkipped() {
+        TaskDecorator needsContext = task -> () -> {
+            throw new NullPointerException("Thrown by the test");
+        };
+        both(() -> events.add("ran"))
+                .withBean(TaskDecorator.class, () -> needsContext)
+                .run(context -> assertThat(eventsOfBoth(context)).containsOnly("ran"));
+    }
+
+    @Test
     void callsUseVirtualThreadsIfTheJdkHasThem() {
         boolean supported = Runtime.version().feature() >= 21;
         both(() -> events.add(supported

@@ -87,7 +87,7 @@ final class MethodCalls {
     void call(String observation, String name, BeanMethod method, Object argument) throws Exception {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         AtomicBoolean returned = new AtomicBoolean();
-        Runnable task = decorate(() -> {
+        Runnable call = () -> {
             try {
                 Observation.createNotStarted(observation, observations)
                         .contextualName(name)
@@ -98,9 +98,18 @@ final class MethodCalls {
                 failure.set(e);
                 ReflectionUtils.rethrowRuntimeException(e);
             }
-        });
+        };
         try {
-            task.run();
+            try {
+                decorate(call).run();
+            } catch (NullPointerException e) {
+                if (returned.get() || failure.get() != null) {
+                    throw e;
+                }
+                // A decorator has captured a context that this thread lacks, and fails only when it restores it.
+                warnOnce(decorators, e);
+                call.run();
+            }
         } catch (RuntimeException e) {
             if (returned.get() || failure.get() == null) {
                 throw e;
@@ -123,11 +132,15 @@ final class MethodCalls {
                 task = decorator.decorate(task);
             } catch (RuntimeException e) {
                 // A decorator that was written for web requests must not turn every message into a dead letter.
-                if (!warned.getAndSet(true)) {
-                    LOG.warn("Jobs and listeners run without the TaskDecorator {} whenever it throws", decorator, e);
-                }
+                warnOnce(decorator, e);
             }
         }
         return task;
+    }
+
+    private void warnOnce(Object skipped, RuntimeException cause) {
+        if (!warned.getAndSet(true)) {
+            LOG.warn("Jobs and listeners run without the TaskDecorator {} whenever it throws", skipped, cause);
+        }
     }
 }
