@@ -210,6 +210,17 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes combine.children="append">
+              <!-- These annotation elements have defaults, but japicmp reports them as new abstract methods. -->
+              <exclude>io.zab.spring.ZabListener#enabled()</exclude>
+              <exclude>io.zab.spring.ZabScheduled#enabled()</exclude>
+              <exclude>io.zab.spring.ZabScheduled#fixedDelay()</exclude>
+              <exclude>io.zab.spring.ZabScheduled#initialDelay()</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
       </plugin>
     </plugins>
   </build>
