@@ -280,6 +280,11 @@ public final class Zab implements AutoCloseable {
         own.finishBackgroundWork(timeout);
     }
 
+    /** Like {@link Coordination#finishBackgroundWorkWithDefault}, but only for what was started through this object. */
+    public void finishBackgroundWorkWithDefault(Duration timeout) {
+        own.finishBackgroundWorkWithDefault(timeout);
+    }
+
     /**
      * Lets the node's consumers, job runners and workers finish, each within its own timeout. It
      * then gives up the node's holds, closes the node {@linkplain ZabNode#close() gracefully}, and closes the transport.
