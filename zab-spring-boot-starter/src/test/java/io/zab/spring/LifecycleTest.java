@@ -146,6 +146,7 @@ class LifecycleTest {
                         "net.javacrumbs",
                         "io.micrometer",
                         "org.springframework.integration",
+                        "org.springframework.transaction",
                         "org.springframework.boot.actuate",
                         "org.springframework.boot.health"))
                 .run(context -> assertThat(context.getBeanDefinitionNames())
@@ -158,6 +159,7 @@ class LifecycleTest {
                                 "zabClusterAdmin",
                                 "zabEmbedded",
                                 "zabJsonCodecs",
+                                "zabQueueTemplate",
                                 "zabMethodLifecycle"));
     }
 
