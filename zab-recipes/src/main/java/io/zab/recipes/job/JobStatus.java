@@ -46,7 +46,7 @@ public interface JobStatus {
         /** Returns how it ended; empty while it is running. */
         Optional<Outcome> outcome();
 
-        /** Returns the first 200 characters of the exception's class and message, if the run has failed. */
+        /** Returns up to 200 characters that describe the exception and its root cause, if the run has failed. */
         Optional<String> failure();
     }
 
