@@ -215,8 +215,8 @@ public final class Coordination {
     }
 
     /**
-     * Like {@link #finishBackgroundWork()}, with this timeout for the consumers and job runners whose options have the
-     * default one. It lets a framework apply its shutdown timeout without cutting a job that has asked for longer.
+     * Like {@link #finishBackgroundWork()}, with this timeout for the consumers and job runners whose options set
+     * none. It lets a framework apply its shutdown timeout without cutting a job that has asked for longer.
      *
      * @throws IllegalArgumentException if the timeout is negative
      */

@@ -17,7 +17,7 @@ public final class JobOptions {
     private final int catchUp;
     private final @Nullable Duration startWithin;
     private final int retriesAfterCrash;
-    private final Duration stopTimeout;
+    private final @Nullable Duration stopTimeout;
     private final @Nullable Duration maxRunTime;
     private final Duration initialDelay;
     private final @Nullable ThreadFactory threadFactory;
@@ -26,7 +26,7 @@ public final class JobOptions {
             int catchUp,
             @Nullable Duration startWithin,
             int retriesAfterCrash,
-            Duration stopTimeout,
+            @Nullable Duration stopTimeout,
             @Nullable Duration maxRunTime,
             Duration initialDelay,
             @Nullable ThreadFactory threadFactory) {
@@ -44,7 +44,7 @@ public final class JobOptions {
      * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null, Duration.ZERO, null);
+        return new JobOptions(1, null, 0, null, null, Duration.ZERO, null);
     }
 
     /**
@@ -127,7 +127,12 @@ public final class JobOptions {
 
     /** Returns the stop timeout. */
     public Duration stopTimeout() {
-        return stopTimeout;
+        return Objects.requireNonNullElse(stopTimeout, Duration.ofSeconds(10));
+    }
+
+    /** Returns whether {@link #stopTimeout(Duration)} was called. If not, a framework may apply its own timeout. */
+    public boolean hasStopTimeout() {
+        return stopTimeout != null;
     }
 
     /**

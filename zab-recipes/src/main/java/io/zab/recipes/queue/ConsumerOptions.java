@@ -17,7 +17,7 @@ public final class ConsumerOptions {
     private final Duration lease;
     private final Duration firstBackoff;
     private final Duration maxBackoff;
-    private final Duration closeTimeout;
+    private final @Nullable Duration closeTimeout;
     private final @Nullable Duration handlerTimeout;
     private final @Nullable Executor executor;
 
@@ -25,7 +25,7 @@ public final class ConsumerOptions {
             Duration lease,
             Duration firstBackoff,
             Duration maxBackoff,
-            Duration closeTimeout,
+            @Nullable Duration closeTimeout,
             @Nullable Duration handlerTimeout,
             @Nullable Executor executor) {
         this.lease = lease;
@@ -39,12 +39,7 @@ public final class ConsumerOptions {
     /** Returns the defaults: a lease of a minute, a back-off from 1 s to 5 minutes, and a close timeout of 20 s. */
     public static ConsumerOptions defaults() {
         return new ConsumerOptions(
-                Duration.ofMinutes(1),
-                Duration.ofSeconds(1),
-                Duration.ofMinutes(5),
-                Duration.ofSeconds(20),
-                null,
-                null);
+                Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofMinutes(5), null, null, null);
     }
 
     /** Sets the lease of a delivery; at least 100 ms. The consumer extends it three times per lease. */
@@ -83,7 +78,12 @@ public final class ConsumerOptions {
 
     /** Returns how long {@link QueueConsumer#close} lets running handlers work. */
     public Duration closeTimeout() {
-        return closeTimeout;
+        return Objects.requireNonNullElse(closeTimeout, Duration.ofSeconds(20));
+    }
+
+    /** Returns whether {@link #closeTimeout(Duration)} was called. If not, a framework may apply its own timeout. */
+    public boolean hasCloseTimeout() {
+        return closeTimeout != null;
     }
 
     /**

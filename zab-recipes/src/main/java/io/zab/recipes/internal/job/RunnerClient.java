@@ -447,7 +447,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     public void stopWithDefault(Duration timeout) {
-        if (options.stopTimeout().equals(JobOptions.defaults().stopTimeout())) {
+        if (!options.hasStopTimeout()) {
             stopWithin(timeout);
         }
     }

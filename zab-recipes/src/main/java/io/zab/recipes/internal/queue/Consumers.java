@@ -4,7 +4,6 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.StateListener;
-import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.QueueConsumer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -31,9 +30,8 @@ public final class Consumers implements StateListener {
     }
 
     public void stopWithDefault(Scope scope, Duration timeout) {
-        Duration unset = ConsumerOptions.defaults().closeTimeout();
         covered(scope).stream()
-                .filter(consumer -> consumer.options.closeTimeout().equals(unset))
+                .filter(consumer -> !consumer.options.hasCloseTimeout())
                 .forEach(consumer -> consumer.stopWithin(timeout));
     }
 

@@ -54,20 +54,15 @@ final class MethodCalls {
         return Duration.ofMillis(Math.max(0, Math.min(timeout.toMillis(), Limits.DELAY.toMillis())));
     }
 
-    /** Fills in what the options leave at its default. */
+    /** Fills in what the options leave unset. */
     JobOptions complete(JobOptions given, String job) {
-        JobOptions options = given.stopTimeout().equals(JobOptions.defaults().stopTimeout())
-                ? given.stopTimeout(shutdownTimeout)
-                : given;
+        JobOptions options = given.hasStopTimeout() ? given : given.stopTimeout(shutdownTimeout);
         return virtual && options.threadFactory().isEmpty() ? options.threadFactory(virtualThreads(job)) : options;
     }
 
-    /** Fills in what the options leave at its default. */
+    /** Fills in what the options leave unset. */
     ConsumerOptions complete(ConsumerOptions given, String queue) {
-        ConsumerOptions options =
-                given.closeTimeout().equals(ConsumerOptions.defaults().closeTimeout())
-                        ? given.closeTimeout(shutdownTimeout)
-                        : given;
+        ConsumerOptions options = given.hasCloseTimeout() ? given : given.closeTimeout(shutdownTimeout);
         if (!virtual || options.executor().isPresent()) {
             return options;
         }
