@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -27,11 +28,13 @@ public final class HttpServer implements AutoCloseable {
     private final CompletableFuture<Jetty> jetty;
 
     private HttpServer(InetSocketAddress at, Bounds bounds, @Nullable Supplier<SSLContext> https) {
+        this(at, bounds, https, task -> Exchanges.daemon(task, "kv-http-start").start());
+    }
+
+    HttpServer(InetSocketAddress at, Bounds bounds, @Nullable Supplier<SSLContext> https, Executor loader) {
         this.at = at;
         this.exchanges = new Exchanges(bounds);
-        this.jetty = CompletableFuture.supplyAsync(
-                () -> new Jetty(at, bounds, exchanges, https),
-                task -> Exchanges.daemon(task, "kv-http-start").start());
+        this.jetty = CompletableFuture.supplyAsync(() -> new Jetty(at, bounds, exchanges, https), loader);
     }
 
     /**
@@ -126,7 +129,10 @@ public final class HttpServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        jetty.join().stop();
+        // After a refused start, Jetty may still be loading. It then holds no port or thread.
+        if (jetty.isDone()) {
+            jetty.join().stop();
+        }
         exchanges.close();
     }
 }

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +67,13 @@ class HttpServerTest {
             early.serve(StoreRoutes.of(node, store));
             new Socket(address.getAddress(), address.getPort()).close();
         }
+    }
+
+    @Test
+    void closeDoesNotWaitForJettyToLoad() {
+        HttpServer loading = new HttpServer(server.address(), Bounds.forHeap(256 << 20), null, task -> {});
+
+        assertThat(CompletableFuture.runAsync(loading::close)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
