@@ -134,7 +134,8 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
         if (!cluster.equals(expectedCluster)) {
             throw new DataDirectoryException(
                     where + " belongs to cluster \"" + cluster + "\", but this node belongs to cluster \""
-                            + expectedCluster + "\". Give it the directory of its own cluster.");
+                            + expectedCluster + "\". If this is the node's directory, set cluster(\"" + cluster
+                            + "\"). Otherwise give it the directory of its own cluster.");
         }
         if (!peer.equals(expectedPeer)) {
             throw new DataDirectoryException(where + " belongs to peer " + peer + " of cluster \"" + cluster

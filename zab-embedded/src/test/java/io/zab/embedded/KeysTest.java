@@ -67,6 +67,8 @@ class KeysTest {
             zab.standalone=ture                   | zab.standalone is "ture"
             zab.peer=1                            | zab.peer is not a setting
             ZAB_CLUSTR=a                          | ZAB_CLUSTR is not a setting
+            ZAB_HEARTBEAT=50ms                    | Did you mean ZAB_TIMEOUTS_HEARTBEAT?
+            zab.leader-timeout=1s                 | Did you mean zab.timeouts.leader?
             ZAB_PORT=7400                         | ZAB_PORT is not a setting
             ZAB_ID=2                              | zab.id is set twice
             zab.peers[1]=2=127.0.0.1:2            | without gaps

@@ -142,4 +142,12 @@ class TypedSettingsTest {
                     .hasMessageContaining("zab.dynamic-membership=true");
         }
     }
+
+    @Test
+    void directoryOfAnotherClusterAdvisesTheSettingForItsName() {
+        Zab.standalone(directory).close();
+
+        assertThatThrownBy(() -> start(directory, "zab.cluster", "example").close())
+                .hasMessageContaining("set zab.cluster=default");
+    }
 }

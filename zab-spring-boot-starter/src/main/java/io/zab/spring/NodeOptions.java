@@ -12,11 +12,13 @@ import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
@@ -29,8 +31,13 @@ final class NodeOptions {
     private NodeOptions() {}
 
     static Values values(ZabProperties properties) {
+        return values(properties, new Binder(List.of()));
+    }
+
+    /** Also warns about missing units, which only the text in {@code source} shows. */
+    static Values values(ZabProperties properties, Binder source) {
         Values values = new Values(Launcher.SPRING);
-        copy("zab", properties, values);
+        copy("zab", properties, values, source);
         if (properties.standalone()) {
             values.setDefault(Key.DATA_DIR, "zab-data");
         }
@@ -55,16 +62,22 @@ final class NodeOptions {
                         NettyTransport.builder(), bean, name -> Tls.context(BundleContext.of(name, bundles))));
     }
 
-    /** A size is passed as a number, because its own text has the digits of the default locale. */
-    private static void copy(String name, @Nullable Object value, Values values) {
+    /** A size is passed in bytes, because its own text has the digits of the default locale. */
+    private static void copy(String name, @Nullable Object value, Values values, Binder source) {
+        if (value instanceof Duration || value instanceof DataSize) {
+            String property = String.valueOf(Key.named(name));
+            source.bind(property, Object.class)
+                    .ifBound(typed ->
+                            Values.warnIfBare(property, String.valueOf(typed).strip(), value instanceof DataSize));
+        }
         if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
                 Method accessor = component.getAccessor();
                 ReflectionUtils.makeAccessible(accessor);
-                copy(name + "." + component.getName(), ReflectionUtils.invokeMethod(accessor, value), values);
+                copy(name + "." + component.getName(), ReflectionUtils.invokeMethod(accessor, value), values, source);
             }
         } else if (value instanceof DataSize size) {
-            copy(name, size.toBytes(), values);
+            copy(name, size.toBytes() + "B", values, source);
         } else if (value != null) {
             values.set(
                     Objects.requireNonNull(Key.named(name), name),

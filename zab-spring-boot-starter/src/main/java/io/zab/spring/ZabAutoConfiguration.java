@@ -26,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -83,7 +84,9 @@ public final class ZabAutoConfiguration {
         NodeSettings settings = TestHint.onFailure(
                 environment,
                 () -> NodeOptions.settings(
-                        NodeOptions.values(properties), transport.getIfAvailable(), bundles.getIfAvailable()));
+                        NodeOptions.values(properties, Binder.get(environment)),
+                        transport.getIfAvailable(),
+                        bundles.getIfAvailable()));
         OptionalMount zookeeper = optionalMount.getIfAvailable();
         if (properties.zookeeper() != null) {
             properties.zookeeper().requireHonoured(zookeeper != null);

@@ -4,6 +4,10 @@ import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -107,8 +112,8 @@ class PropertiesTest {
             zab.recipes.lease=0s                 | zab.recipes.lease is invalid
             zab.recipes.lease=10                 | zab.recipes.lease is 10 ms
             zab.metrics.recipe-names=(other)     | zab.metrics.recipe-names is invalid
-            zab.transport.bind-port=70000        | zab.transport.bind-port is invalid
-            zab.transport.queue-max=1MB          | zab.transport.queue-max is invalid
+            zab.transport.bind-port=70000        | zab.transport.bind-port 70000 is outside
+            zab.transport.queue-max=1MB          | zab.transport.queue-max 1048576 is less than 16 MiB
             zab.transport.threads=0              | zab.transport.threads is invalid
             zab.tls.bundle=a zab.tls.shared-key=b zab.tls.enabled=true         | zab.tls.bundle are both set
             zab.tls.bundle=absent zab.tls.enabled=true                         | zab.tls.bundle is "absent"
@@ -296,5 +301,29 @@ class PropertiesTest {
                     assertThatThrownBy(() -> new ServerSocket(port, 1, InetAddress.getByName("localhost")).close())
                             .isInstanceOf(BindException.class);
                 });
+    }
+
+    @Test
+    void onlyValuesWithoutAUnitCauseAWarning() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            Contexts.standalone(directory)
+                    .withPropertyValues("zab.propose-timeout=10000", "zab.diskReserve=200", "zab.segment-size=7MB")
+                    .run(context -> assertThat(context).hasNotFailed());
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(level);
+        }
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .containsExactlyInAnyOrder(
+                        "zab.propose-timeout has no unit, so it is read as 10000 ms. Add a unit, such as ms or s",
+                        "zab.disk-reserve has no unit, so it is read as 200 bytes. Add a unit, such as B or MB");
     }
 }

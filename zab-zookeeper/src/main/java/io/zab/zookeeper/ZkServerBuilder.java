@@ -24,6 +24,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Configures a {@link ZkServer}. A method throws {@link IllegalArgumentException} for an invalid value. */
 public final class ZkServerBuilder {
@@ -34,6 +36,7 @@ public final class ZkServerBuilder {
         NEED
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(10);
     private static final Duration SESSION_TIMEOUT_MAX = Duration.ofMillis(Integer.MAX_VALUE);
     private static final long CLIENT_BYTES_MIN = 16 << 20;
@@ -132,7 +135,9 @@ public final class ZkServerBuilder {
      * holds the most is closed. The default is an eighth of the heap, and the minimum is 16 MiB.
      */
     public ZkServerBuilder clientBytesMax(long bytes) {
-        require(bytes >= CLIENT_BYTES_MIN, "clientBytesMax is " + bytes + ". It must be at least " + CLIENT_BYTES_MIN);
+        require(
+                bytes >= CLIENT_BYTES_MIN,
+                "clientBytesMax is " + bytes + " bytes. It must be at least " + (CLIENT_BYTES_MIN >> 20) + " MiB");
         clientBytesMax = bytes;
         return this;
     }
@@ -194,6 +199,14 @@ public final class ZkServerBuilder {
      * @throws StartException if the file to import is unreadable, corrupt or larger than the tree's limit
      */
     public ZkServer build() {
+        if (treeBytesMax > heap - clientBytesMax) {
+            LOG.warn(
+                    "the ZooKeeper tree can take {} MiB and its clients {} MiB, but the heap is {} MiB."
+                            + " Increase the heap (-Xmx) or lower these limits",
+                    treeBytesMax >> 20,
+                    clientBytesMax >> 20,
+                    heap >> 20);
+        }
         long sessionMin = sessionTimeoutMin.toNanos();
         long sessionMax = sessionTimeoutMax.toNanos();
         long reap = reapInterval.toNanos();

@@ -1,13 +1,19 @@
 package io.zab.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests the messages for invalid settings. */
 class ZkServerBuilderTest {
@@ -36,5 +42,28 @@ class ZkServerBuilderTest {
         assertThatThrownBy(() -> ZkServer.builder().superDigest("root:hunter2"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void treeLimitAboveTheHeapCausesAWarning() {
+        Logger logger = (Logger) LoggerFactory.getLogger(ZkServer.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            ZkServer.builder().build();
+            ZkServer.builder().treeBytesMax(1L << 40).build();
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(level);
+        }
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("1048576 MiB", "-Xmx");
     }
 }

@@ -7,6 +7,7 @@ import static io.zab.embedded.internal.Launcher.ZOOKEEPER;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The table of settings: the property, the builder option, the flag, and the launchers if not all accept it. */
@@ -103,6 +104,20 @@ public enum Key {
             }
         }
         return null;
+    }
+
+    /** Suggests the keys whose flag or ending matches an unknown name, in that name's style. Empty if there are none. */
+    static String suggestion(String name, Launcher launcher) {
+        String rest = withoutSeparators(name).substring("zab".length());
+        List<String> similar = Stream.of(values())
+                .filter(key -> !rest.isEmpty() && key.launchers.contains(launcher))
+                .filter(key -> key.letters.endsWith(rest)
+                        || withoutSeparators(key.flag).equals(rest))
+                .map(key -> name.startsWith("ZAB_")
+                        ? key.property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_")
+                        : key.property)
+                .toList();
+        return similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
     }
 
     private static String withoutSeparators(String name) {

@@ -109,7 +109,7 @@ public final class Values {
         } else if (key == null || isElement) {
             // The value is left out, because it may be a secret.
             report(TypedText.printable(name) + " is not a setting of " + launcher
-                    + ". Correct its spelling or remove it");
+                    + ". Correct its spelling or remove it" + Key.suggestion(name, launcher));
         } else {
             put(found, key, value);
         }
@@ -201,6 +201,7 @@ public final class Values {
 
     public Optional<Duration> duration(Key key) {
         return parse(key, "a duration such as 500ms, 10s or PT1M", text -> {
+            warnIfBare(name(key), text, false);
             Matcher amount = AMOUNT.matcher(text);
             ChronoUnit unit = amount.matches() ? TIME_UNITS.get(amount.group(2).toLowerCase(Locale.ROOT)) : null;
             return unit == null ? Duration.parse(text) : Duration.of(Long.parseLong(amount.group(1)), unit);
@@ -209,6 +210,7 @@ public final class Values {
 
     public Optional<Long> bytes(Key key) {
         return parse(key, "a size such as 512KB or 64MB", text -> {
+            warnIfBare(name(key), text, true);
             Matcher amount = AMOUNT.matcher(text);
             int unit = !amount.matches() ? -1 : amount.group(2).isEmpty() ? 0 : SIZE_UNITS.indexOf(amount.group(2));
             if (unit < 0) {
@@ -216,6 +218,18 @@ public final class Values {
             }
             return Math.multiplyExact(Long.parseLong(amount.group(1)), 1L << (10 * unit));
         });
+    }
+
+    /** Logs how a size or a duration without a unit is read. Refusing it would break existing settings. */
+    public static void warnIfBare(String name, String text, boolean isSize) {
+        if (text.matches("\\+?0*[1-9]\\d*")) {
+            LOG.warn(
+                    "{} has no unit, so it is read as {} {}. Add a unit, such as {}",
+                    name,
+                    text,
+                    isSize ? "bytes" : "ms",
+                    isSize ? "B or MB" : "ms or s");
+        }
     }
 
     /** Sets the names under which the user knows the keys. By default, these are the properties. */
@@ -252,7 +266,8 @@ public final class Values {
         try {
             reader.apply(key).ifPresent(setter);
         } catch (IllegalArgumentException | StartException e) {
-            report(key + " is invalid: " + e.getMessage());
+            String message = replaceOptions(String.valueOf(e.getMessage()));
+            report(message.startsWith(name(key)) ? message : key + " is invalid: " + message);
         }
     }
 

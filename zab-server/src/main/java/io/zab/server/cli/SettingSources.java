@@ -106,6 +106,8 @@ final class SettingSources {
             // A switch that is turned off means the default, so --dynamic=false does not contradict --observer.
             flags.put(key, value.equals(false) ? "" : value.toString());
         });
+        // These flags take only a number of milliseconds.
+        flags.replaceAll((key, text) -> key == Key.LEASE || key == Key.BOOTSTRAP_WAIT ? text + "ms" : text);
         String bind = flags.remove(Key.BIND_HOST);
         if (bind != null) {
             flags.remove(Key.BIND_PORT);

@@ -3,6 +3,11 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.zab.embedded.Zab;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.Values;
@@ -11,12 +16,14 @@ import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 class SettingSourcesTest {
@@ -119,6 +126,10 @@ class SettingSourcesTest {
         assertThat(CommandRun.expect(2, "zookeeper", "serve", zooCfg, "--tree-max=0")
                         .err())
                 .contains("--tree-max is 0");
+        assertThat(CommandRun.expect(2, "zookeeper", "serve", zooCfg, "--client-memory-max=1MB")
+                        .err())
+                .containsOnlyOnce("client-memory-max")
+                .contains("1048576 bytes", "16 MiB");
         assertThat(CommandRun.expect(2, "zookeeper", "serve", zooCfg, "--config", file("id", "zab.id=2"))
                         .err())
                 .contains("zab.id works only in", "zoo.cfg");
@@ -171,5 +182,34 @@ class SettingSourcesTest {
     @Test
     void helpOfNodeSaysHowToUseTheEnvironment() throws Exception {
         assertThat(CommandRun.expect(0, "node", "--help").out()).containsIgnoringWhitespaces("run start, or add --env");
+    }
+
+    @Test
+    void bareNumberKeepsItsMeaningAndWarnsUnlessItsFlagTakesMilliseconds() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Zab.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            Values values = read(
+                    Map.of("ZAB_PROPOSE_TIMEOUT", "10000", "ZAB_DISK_RESERVE", "200", "ZAB_BOOTSTRAP_WAIT", "0"),
+                    "--env",
+                    "--lease=3000");
+            assertThat(values.duration(Key.PROPOSE_TIMEOUT)).contains(Duration.ofSeconds(10));
+            assertThat(values.bytes(Key.DISK_RESERVE)).contains(200L);
+            assertThat(values.duration(Key.BOOTSTRAP_WAIT)).contains(Duration.ZERO);
+            assertThat(values.duration(Key.LEASE)).contains(Duration.ofSeconds(3));
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(level);
+        }
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .containsExactlyInAnyOrder(
+                        "zab.propose-timeout has no unit, so it is read as 10000 ms. Add a unit, such as ms or s",
+                        "zab.disk-reserve has no unit, so it is read as 200 bytes. Add a unit, such as B or MB");
     }
 }
