@@ -10,6 +10,7 @@ import io.zab.VoterChange;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;
@@ -20,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -158,6 +160,8 @@ class MembershipRecipesTest {
     void killedAndReplacedObserversLeaveNothingInTheState() {
         try (TestCluster<Coordination> cluster = start(1, CoordinationOptions.defaults(), QUICK)) {
             Coordination voter = cluster.get(1);
+            // A snapshot begins with its version, and each version adds tables.
+            cluster.await(() -> ByteBuffer.wrap(snapshot(voter)).getInt() == ReplicatedState.VERSION);
             int emptyBytes = snapshotBytes(voter);
 
             for (int i = 0; i < 10; i++) {
@@ -183,13 +187,17 @@ class MembershipRecipesTest {
     }
 
     private static int snapshotBytes(Coordination zab) {
+        return snapshot(zab).length;
+    }
+
+    private static byte[] snapshot(Coordination zab) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             zab.mount().read(state -> state.snapshot()).join().writeTo(new DataOutputStream(bytes));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.size();
+        return bytes.toByteArray();
     }
 
     @Test

@@ -62,11 +62,14 @@ class PermitsTest {
     void failedAttemptDoesNotCauseLostWakeup() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         Permits one = new Permits(1, 100);
-        CompletableFuture<Void> greedy = CompletableFuture.runAsync(() -> {
-            while (!stop.get()) {
-                one.tryTake(101, false);
-            }
-        });
+        // On two cores, JDK 25 runs all asynchronous tasks on one thread, so this loop needs its own.
+        CompletableFuture<Void> greedy = CompletableFuture.runAsync(
+                () -> {
+                    while (!stop.get()) {
+                        one.tryTake(101, false);
+                    }
+                },
+                task -> new Thread(task).start());
         try {
             for (int i = 0; i < 300; i++) {
                 one.take(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
