@@ -4,7 +4,7 @@
 #
 #   compatibility/build-baseline.sh [VERSION] [MAVEN_OPTION ...]
 #
-# With a version, it builds that earlier release instead.
+# With a version, it builds that release instead.
 #
 # Exit status: 0 on success, 3 if the release's commit is not available (shallow clone or source archive).
 set -euo pipefail
@@ -12,12 +12,12 @@ cd "$(dirname "$0")/.."
 
 key=commit
 if [[ ${1-} == [0-9]* ]]; then
-  key=$1
+  grep -qxF "version=$1" compatibility/baseline.properties || key=$1
   shift
 fi
 commit=$(sed -n "s/^$key=//p" compatibility/baseline.properties)
 if [[ -z $commit ]]; then
-  echo "compatibility/baseline.properties lists no earlier release $key. Omit the version to build the baseline." >&2
+  echo "compatibility/baseline.properties lists no release $key. Omit the version to build the baseline." >&2
   exit 2
 fi
 jars=$PWD/target/baseline/$commit
