@@ -76,7 +76,9 @@
     <!-- Test tiers: the default build skips tests tagged "integration" or "long". Each tag has a profile. -->
     <excludedGroups>integration,long</excludedGroups>
     <!-- The default tier ends before the optimizing JIT compiler or a concurrent collector pays off. -->
-    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${test.pages}</test.jit>
+    <!-- Huge pages save CPU time on Linux. Other systems ignore the option. .mvn/jvm.config does the same for Maven. -->
+    <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
 
     <!-- The number of JVMs that run a module's test classes. Two modules build at once; see .mvn/maven.config. -->
     <test.forks>1</test.forks>
