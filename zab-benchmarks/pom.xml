@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
+      <artifactId>zab-embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
       <artifactId>zab-transport-netty</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,124 @@
+package io.zab.benchmarks.idle;
+
+import io.zab.benchmarks.cluster.ZabMember;
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.ChildJvm;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Options;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code idle} command. */
+@Command(
+        name = "idle",
+        description = "Measures the wake-ups and the CPU time of an idle node, standalone and in a cluster of three.",
+        showDefaultValues = true,
+        sortOptions = false)
+public final class IdleCommand implements Callable<Integer> {
+    private static final Path PROC = Path.of("/proc");
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Option(names = "--warmup", description = "Idle seconds before each measurement.")
+    private double warmup = 10;
+
+    @Option(names = "--seconds", description = "Measured seconds per row.")
+    private double seconds = 15;
+
+    @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
+    private Path directory = Path.of("target", "benchmark-data");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean help;
+
+    @Override
+    public Integer call() throws Exception {
+        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        Options.rejectThoseOfParent(commandLine);
+        Timing timing = new Timing(
+                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        if (!Files.exists(PROC.resolve("self/schedstat"))) {
+            throw new ParameterException(commandLine, "This system has no /proc/self/schedstat. Run on Linux");
+        }
+        DataDirectory data = new DataDirectory(commandLine, directory);
+        commandLine
+                .getOut()
+                .printf(
+                        "%s; --seconds %s --warmup %s%n%n"
+                                + "| Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM |%n"
+                                + "|---|---|---|---|---|%n%s%s",
+                        data.describeMachine(),
+                        seconds,
+                        warmup,
+                        data.inSubdirectory(root -> run(1, "", root, timing)),
+                        data.inSubdirectory(root -> run(3, ZabMember.freePeers(), root, timing)));
+        return 0;
+    }
+
+    private static String run(int count, String peers, Path root, Timing timing) throws Exception {
+        List<ChildJvm> nodes = new ArrayList<>();
+        try {
+            for (int id = 1; id <= count; id++) {
+                String data = root.resolve("zab-" + id).toString();
+                nodes.add(new ChildJvm(List.of(), IdleNode.class, List.of(String.valueOf(id), data, peers)));
+            }
+            awaitReplies(nodes);
+            StringBuilder rows = new StringBuilder();
+            for (String recipes : List.of("unused", "in use")) {
+                rows.append(measure(nodes, recipes, timing));
+                for (ChildJvm node : nodes) {
+                    node.send("next");
+                }
+                awaitReplies(nodes);
+            }
+            return rows.toString();
+        } finally {
+            nodes.forEach(ChildJvm::close);
+        }
+    }
+
+    private static void awaitReplies(List<ChildJvm> nodes) throws Exception {
+        for (ChildJvm node : nodes) {
+            node.receive(Waits.LIMIT);
+        }
+    }
+
+    private static String measure(List<ChildJvm> nodes, String recipes, Timing timing) throws Exception {
+        List<Path> processes = nodes.stream()
+                .map(node -> PROC.resolve(String.valueOf(node.pid())))
+                .toList();
+        Thread.sleep(timing.warmUp().toMillis());
+        long began = System.nanoTime();
+        Map<Path, Usage> before = Usage.ofThreads(processes);
+        Thread.sleep(timing.measured().toMillis());
+        double nodeNanos = (double) (System.nanoTime() - began) * nodes.size();
+        Usage used = Usage.between(before, Usage.ofThreads(processes));
+        return String.format(
+                Locale.ROOT,
+                "| %d | %s | %.1f | %.2f%% | %.2f%% |%n",
+                nodes.size(),
+                recipes,
+                1e9 * used.wakeUps() / nodeNanos,
+                100.0 * used.zabNanos() / nodeNanos,
+                100.0 * used.jvmNanos() / nodeNanos);
+    }
+}
