@@ -1,6 +1,7 @@
 package io.zab.benchmarks;
 
 import io.zab.benchmarks.idle.IdleCommand;
+import io.zab.benchmarks.jobs.JobsCommand;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
@@ -21,7 +22,13 @@ import picocli.CommandLine.Option;
         name = "zab-benchmarks",
         description =
                 "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
-        subcommands = {ReplicationCommand.class, ScaleCommand.class, ZookeeperCommand.class, IdleCommand.class},
+        subcommands = {
+            ReplicationCommand.class,
+            ScaleCommand.class,
+            JobsCommand.class,
+            ZookeeperCommand.class,
+            IdleCommand.class
+        },
         showDefaultValues = true,
         sortOptions = false,
         footer =
