@@ -35,6 +35,8 @@ final class SimNode implements ProcessClient, Host {
     private Frontend frontend;
     private boolean closing;
     private boolean leading;
+    private boolean idle;
+    private long ticks;
 
     SimNode(ZkRun run) {
         this.run = run;
@@ -60,6 +62,9 @@ final class SimNode implements ProcessClient, Host {
     void onLoop(long afterNanos, Runnable event) {
         host.after(afterNanos, () -> {
             if (!closing) {
+                if (idle) {
+                    scheduleTick(false);
+                }
                 event.run();
                 while (frontend.flush()) {
                     frontend.resume();
@@ -84,7 +89,18 @@ final class SimNode implements ProcessClient, Host {
 
     private void tick() {
         frontend.tick();
-        onLoop(settings.timing().tick(), this::tick);
+        scheduleTick(frontend.isIdle());
+    }
+
+    /** Replaces the next tick. */
+    private void scheduleTick(boolean whileIdle) {
+        idle = whileIdle;
+        long number = ++ticks;
+        host.after(idle ? settings.timing().idleTick() : settings.timing().tick(), () -> {
+            if (number == ticks) {
+                onLoop(0, this::tick);
+            }
+        });
     }
 
     // ---- State machine

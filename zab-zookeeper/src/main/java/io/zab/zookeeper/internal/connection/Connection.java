@@ -312,6 +312,9 @@ public final class Connection implements OwnedSession.Attachment {
 
     private void changed() {
         if (phase != Phase.CLOSED) {
+            if (needsTicks()) {
+                server.connections().waitForTick(this);
+            }
             server.connections().queueFlush(this);
             charge();
             server.memory().enforceLimit();
@@ -387,14 +390,22 @@ public final class Connection implements OwnedSession.Attachment {
         }
     }
 
+    /** An open connection without requests has no deadline, and cannot be held back. */
+    boolean needsTicks() {
+        return phase != Phase.OPEN
+                || input.size() > 0
+                || Objects.requireNonNull(pipeline).size() > 0;
+    }
+
     /** Checks the deadline, and answers a ping that the client's waiting requests hold back or replace. */
     void tick() {
-        if (phase == Phase.OPEN
-                && (!reading || server.memory().isWaiting(this))
-                && output.size() == 0
-                && isHeldBack()) {
+        if (isHeldBack()) {
             Pipeline requests = Objects.requireNonNull(pipeline);
-            if (requests.session().isPingDue()) {
+            requests.session().onHeard();
+            if (phase == Phase.OPEN
+                    && (!reading || server.memory().isWaiting(this))
+                    && output.size() == 0
+                    && requests.session().isPingDue()) {
                 requests.ping();
             }
         }

@@ -23,6 +23,7 @@ final class Connections {
     private final Set<Connection> forBarrier = new LinkedHashSet<>();
     private final Set<Connection> forCapacity = new LinkedHashSet<>();
     private final Set<Connection> toResume = new LinkedHashSet<>();
+    private final Set<Connection> forTick = new LinkedHashSet<>();
 
     Connections(ServerSettings settings, Watches watches) {
         this.settings = settings;
@@ -62,9 +63,19 @@ final class Connections {
         forBarrier.remove(connection);
         forCapacity.remove(connection);
         toResume.remove(connection);
+        forTick.remove(connection);
         perAddress.computeIfPresent(
                 connection.channel.remoteAddress().getAddress(), (any, count) -> count == 1 ? null : count - 1);
         closed.add(connection);
+    }
+
+    void waitForTick(Connection connection) {
+        forTick.add(connection);
+    }
+
+    void tick() {
+        List.copyOf(forTick).forEach(Connection::tick);
+        forTick.removeIf(connection -> !connection.needsTicks());
     }
 
     void waitForBarrier(Connection connection) {

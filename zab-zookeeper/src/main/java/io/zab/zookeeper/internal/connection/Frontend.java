@@ -140,8 +140,13 @@ public final class Frontend {
         owner.tick();
         handshakes.proceedAll();
         connections.onCapacity();
-        connections.all().forEach(Connection::tick);
+        connections.tick();
         memory.tick();
+    }
+
+    /** After a tick, returns whether the next may wait for {@link Timing#idleTick}, unless an event comes first. */
+    public boolean isIdle() {
+        return connections.size() == 0 && owner.isIdle();
     }
 
     /** Sends what the last events have queued. Returns true if {@link #resume} must be called soon. */

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -38,12 +39,17 @@ final class ServerLoop {
     private final Inbox inbox = new Inbox(() -> execute(this::drain));
     private final Frontend frontend;
     private final Set<Channel> channels = new HashSet<>();
+    private final Timing timing;
+    /** The next tick, while the server is idle. Any event brings it forward. */
+    private @Nullable Future<?> idleTick;
+
     private boolean resumeQueued;
     private volatile boolean stopped;
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
     ServerLoop(MountHost node, ServerSettings settings, String threadName, FourLetterHandler words) {
         this.node = node;
+        this.timing = settings.timing();
         this.frontend = new Frontend(new NodeHost(node, settings.timing(), inbox, this::onCapacity), settings, words);
         this.group = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
         this.loop = group.next();
@@ -53,17 +59,16 @@ final class ServerLoop {
                 node.fail(new IllegalStateException("the ZooKeeper server's thread has ended"));
             }
         });
-        long tick = settings.timing().tick();
-        var unused = loop.scheduleWithFixedDelay(essential(this::tick), tick, tick, TimeUnit.NANOSECONDS);
-        long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), settings.timing().reap());
-        if (reap < tick) {
+        var unused = scheduleTick(timing.tick());
+        long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), timing.reap());
+        if (reap < timing.tick()) {
             var unusedReaps = loop.scheduleWithFixedDelay(
                     essential(() -> guarded(frontend.leader()::reap)), reap, reap, TimeUnit.NANOSECONDS);
         }
     }
 
     /** Keeps the wait for a silent leader within the cluster's shortest session, whose pings are held meanwhile. */
-    void failOverWithinSessions(Timing timing) {
+    void failOverWithinSessions() {
         Runnable update = () -> {
             int shortest = Integer.MAX_VALUE;
             for (var session : frontend.state().sessions().byId()) {
@@ -102,8 +107,18 @@ final class ServerLoop {
     }
 
     private void tick() {
+        idleTick = null;
         guarded(frontend::tick);
         flush();
+        if (frontend.isIdle()) {
+            idleTick = scheduleTick(timing.idleTick());
+        } else {
+            var unused = scheduleTick(timing.tick());
+        }
+    }
+
+    private Future<?> scheduleTick(long nanos) {
+        return loop.schedule(essential(this::tick), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void drain() {
@@ -138,6 +153,11 @@ final class ServerLoop {
 
     void flush() {
         guarded(() -> {
+            if (idleTick != null) {
+                var unused = scheduleTick(timing.tick());
+                idleTick.cancel(false);
+                idleTick = null;
+            }
             if (frontend.flush() && !resumeQueued) {
                 resumeQueued = true;
                 // A scheduled task runs after the loop has polled the other sockets.

@@ -162,7 +162,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
         ServerLoop running = new ServerLoop(started, settings, name, words);
         loop = running;
         if (failOverWithinSessions) {
-            running.failOverWithinSessions(settings.timing());
+            running.failOverWithinSessions();
         }
         post(frontend -> frontend.setRequestBytesMax(requestBytesMax));
         if (settings.credentials().policy().audits()) {
@@ -210,6 +210,9 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
         PeerId peer = step.peer();
         if (step.kind() == FailoverStep.Kind.SYNCHRONISING && peer != null) {
             post(frontend -> frontend.leader().onFollowerSync(peer.value()));
+        } else {
+            // This wakes an idle server, which must time how long it has no leader.
+            post(Frontend::advance);
         }
     }
 

@@ -58,8 +58,8 @@ public final class LeaderDuties {
     }
 
     public void onLeading(long epoch) {
-        Term begun =
-                new Term(epoch, new PausableClock(host.nanoTime(), timing.pause()), new Reaper(outbox, timing.reap()));
+        long now = host.nanoTime();
+        Term begun = new Term(epoch, new PausableClock(now, timing.pause()), new Reaper(outbox, timing.reap(), now));
         begun.requestVersionAt = RECONNECT_TIMEOUTS * timing.followerTimeout();
         term = begun;
         // This leader does not know which failures its predecessor saw.
@@ -111,12 +111,20 @@ public final class LeaderDuties {
         reap();
     }
 
+    boolean isIdle() {
+        Term current = term;
+        return current == null
+                || (state.get().sessions().owners().size() == 0
+                        && host.activeVersion() == State.VERSION
+                        && (state.get().tree().index().expiring().size() == 0
+                                || !current.reaper.isDue(host.nanoTime() + timing.idleTick())));
+    }
+
     /** Continues the scan for container and TTL nodes. Each tick does so too. */
     public void reap() {
         Term current = term;
         if (current != null) {
-            current.clock.advance(host.nanoTime(), true);
-            current.reaper.tick(state.get().tree(), current.clock.elapsed(), host.wallMillis());
+            current.reaper.tick(state.get().tree(), host.nanoTime(), host.wallMillis());
         }
     }
 

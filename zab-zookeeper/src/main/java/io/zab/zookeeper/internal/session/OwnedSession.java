@@ -74,6 +74,11 @@ public final class OwnedSession {
         return clock.elapsed() - lastSentAt >= timeout / 3;
     }
 
+    /** Returns when the client becomes silent, unless it is heard before. This time never decreases. */
+    long silentAt() {
+        return heardAt + timeout;
+    }
+
     boolean isSilent() {
         return clock.elapsed() - heardAt >= timeout;
     }

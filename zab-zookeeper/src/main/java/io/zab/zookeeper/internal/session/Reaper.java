@@ -18,14 +18,18 @@ final class Reaper {
 
     private int inFlight;
 
-    Reaper(Outbox outbox, long interval) {
+    Reaper(Outbox outbox, long interval, long now) {
         this.outbox = outbox;
         this.interval = interval;
-        this.nextScanAt = interval;
+        this.nextScanAt = now + interval;
+    }
+
+    boolean isDue(long now) {
+        return position != null || now - nextScanAt >= 0;
     }
 
     void tick(Tree tree, long now, long wallMillis) {
-        if (inFlight > 0 || (position == null && now < nextScanAt)) {
+        if (inFlight > 0 || !isDue(now)) {
             return;
         }
         String from = position == null ? "" : position;

@@ -46,6 +46,11 @@ public final class SessionOwner {
     private long leaseStart;
     private long renewedAt;
     private long readyAt;
+    /** No session is silent before this time on the {@link #serving} clock. */
+    private long firstSilentAt = Long.MAX_VALUE;
+    /** No session has a shorter timeout. */
+    private long shortestTimeout = Long.MAX_VALUE;
+
     private boolean resuming;
     private boolean suspectedSelf;
 
@@ -193,7 +198,9 @@ public final class SessionOwner {
             local.disconnect(replicated == null ? "its session has ended" : "its session has moved");
         }
         if (replicated != null && replicated.owner() == id && !owned.containsKey(session)) {
-            owned.put(session, new OwnedSession(session, replicated, serving));
+            OwnedSession added = new OwnedSession(session, replicated, serving);
+            owned.put(session, added);
+            scheduleCheck(added);
         }
     }
 
@@ -231,8 +238,23 @@ public final class SessionOwner {
             transitions.advance(state);
             suspicions.suspectPredecessors(state.sessions());
         }
-        List.copyOf(owned.values()).forEach(this::check);
+        if (serving.elapsed() >= firstSilentAt || unconfirmed() >= timing.leaseWaitMax(shortestTimeout)) {
+            List.copyOf(owned.values()).forEach(this::check);
+            firstSilentAt = Long.MAX_VALUE;
+            shortestTimeout = Long.MAX_VALUE;
+            owned.values().forEach(this::scheduleCheck);
+        }
         leader.tick();
+    }
+
+    /** Returns whether the last tick has left no timer that needs a tick within {@link Timing#idleTick}. */
+    public boolean isIdle() {
+        return epoch != 0 && owned.isEmpty() && outbox.size() == 0 && leader.isIdle();
+    }
+
+    private void scheduleCheck(OwnedSession session) {
+        firstSilentAt = Math.min(firstSilentAt, session.silentAt());
+        shortestTimeout = Math.min(shortestTimeout, session.timeout());
     }
 
     private void followEpoch() {

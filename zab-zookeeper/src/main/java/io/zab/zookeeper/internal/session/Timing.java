@@ -23,6 +23,11 @@ public record Timing(long sessionMin, long sessionMax, long heartbeat, long foll
         return Math.max(TICK_MIN, Math.min(heartbeat, sessionMin / 8));
     }
 
+    /** Returns the time between two ticks of a server that has nothing to time. */
+    public long idleTick() {
+        return 10 * tick();
+    }
+
     /** Returns the longest gap between two events that is not a pause of the process. */
     long pause() {
         return tick() * 5 / 2;
