@@ -436,6 +436,13 @@ final class Following extends PeerRole {
         return Transition.STAY;
     }
 
+    @Override
+    long idleNanos(long silenceMaxNanos) {
+        return context.protocolNanos - lastSessionMessageAt <= silenceMaxNanos
+                ? context.settings.timings().heartbeat().toNanos()
+                : 0;
+    }
+
     private void forward() {
         PeerSettings.Limits limits = context.settings.limits();
         RequestBlock block;

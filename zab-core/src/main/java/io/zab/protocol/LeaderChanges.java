@@ -216,4 +216,8 @@ final class LeaderChanges {
         }
         pending.clear();
     }
+
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
 }

@@ -113,6 +113,16 @@ final class LeaderReplication {
         }
     }
 
+    /** Returns the time until the next heartbeat, or 0 while a follower lacks records. */
+    long idleNanos() {
+        for (FollowerProgress session : followers.all()) {
+            if (session.match.isBefore(context.history.last())) {
+                return 0;
+            }
+        }
+        return heartbeatAt + context.settings.timings().heartbeat().toNanos() - context.protocolNanos;
+    }
+
     private void endIfFailed(FollowerProgress session) {
         String failure = session.sender == null ? null : session.sender.failure();
         if (failure != null) {

@@ -384,6 +384,16 @@ final class Leading extends PeerRole {
         return Transition.STAY;
     }
 
+    @Override
+    long idleNanos(long silenceMaxNanos) {
+        boolean idle = broadcast != null
+                && !broadcast.leaderTransfer().isInProgress()
+                && broadcast.changes().isEmpty()
+                && context.isVoter()
+                && context.membership().isQuorum(followers.heardWithin(silenceMaxNanos));
+        return idle ? replication.idleNanos() : 0;
+    }
+
     /** Steps down if this leader can no longer lead. */
     private Transition checkLeadership() {
         Transition stalled = broadcast == null

@@ -37,6 +37,10 @@ final class LinkMonitor {
         return silent;
     }
 
+    long nanosUntilPing() {
+        return context.links.all().isEmpty() ? Long.MAX_VALUE : pingAt - context.protocolNanos;
+    }
+
     void disconnect(Links.Link silent) {
         context.effects.mark(Mark.SILENT_LINK_BROKEN);
         context.effects.disconnect(silent.peer, silent.number, "silent for " + silenceMaxNanos() / 1_000_000 + " ms");

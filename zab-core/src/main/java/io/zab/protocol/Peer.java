@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A driver runs the peer in rounds. Each round calls {@link #tick}, delivers the queued inputs and calls
  * {@link #endOfInput}. Only {@code endOfInput} checks timeouts, so a peer whose messages are already queued is never
  * considered silent. The driver must run a round whenever there is input, and at least ten times per heartbeat
- * interval.
+ * interval unless {@link #idleNanos} allows a longer sleep.
  *
  * <p>Not thread-safe: use it from one thread at a time. {@link InvariantBrokenException} signals a bug in this library,
  * not bad input from another peer. After it is thrown, only {@link #close} may be called.
@@ -39,10 +39,12 @@ public final class Peer {
     private final GracefulShutdown shutdown;
     private final SnapshotPublisher snapshots;
     private final LinkMonitor linkMonitor;
+    private final IdleDetector idleDetector;
     /** The state of the data directory when this process started. */
     private final Opening stateAtStart;
 
     private PeerRole role;
+    private long idleNanos;
     private boolean started;
     private boolean ready;
     private boolean hasServed;
@@ -60,6 +62,7 @@ public final class Peer {
         context = new PeerContext(settings, recovered, effects, random);
         this.shutdown = new GracefulShutdown(context);
         linkMonitor = new LinkMonitor(context);
+        idleDetector = new IdleDetector(context);
         role = new Stopped(context);
         stateAtStart = Opening.of(recovered, settings.boot());
         snapshots = new SnapshotPublisher(
@@ -86,7 +89,7 @@ public final class Peer {
     public void tick(long nowNanos, long wallMillis) {
         long passed = nowNanos - context.realNanos;
         long heartbeat = context.settings.timings().heartbeat().toNanos();
-        if (passed > heartbeat) {
+        if (passed > heartbeat + heartbeat / 10) {
             context.effects.mark(Mark.OWN_PAUSE);
         }
         // Count a pause of this process as at most one heartbeat interval, so that other peers do not appear silent.
@@ -119,6 +122,16 @@ public final class Peer {
         if (contradiction != null && role.role() != Role.STOPPED) {
             close(Reason.CONFIGURATION_REFUSED, contradiction);
         }
+        idleNanos =
+                Math.min(idleDetector.afterRound(role, ready && !shutdown.hasBegun()), linkMonitor.nanosUntilPing());
+    }
+
+    /**
+     * Returns how long after the start of the last round the next one is due if no input arrives, or 0 if this peer
+     * needs its regular rounds. It is at most one heartbeat interval.
+     */
+    public long idleNanos() {
+        return idleNanos;
     }
 
     private void reportReady() {

@@ -63,6 +63,14 @@ abstract class PeerRole {
     /** Called at the end of each round. */
     abstract Transition endOfInput();
 
+    /**
+     * Returns the time until this role's next periodic work. Returns 0 if it waits for anything else, or if the peers
+     * that it depends on have been silent for longer than {@code silenceMaxNanos}.
+     */
+    long idleNanos(long silenceMaxNanos) {
+        return 0;
+    }
+
     /** Explains why the peer is not ready yet. */
     abstract String notReadyReason();
 

@@ -122,6 +122,10 @@ final class ReadBarriers {
 
     // ---- deadlines and shutdown
 
+    boolean isEmpty() {
+        return waiting.isEmpty() && asked == null && indexed.isEmpty();
+    }
+
     void expireDeadlines() {
         if (deadlinesCheckedAt != Long.MIN_VALUE && context.realNanos - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
             return;

@@ -61,4 +61,8 @@ final class TransferWaiters {
                 request.request, "this peer stopped before peer " + request.target + " was established"));
         sent.clear();
     }
+
+    boolean isEmpty() {
+        return sent.isEmpty();
+    }
 }

@@ -147,6 +147,10 @@ final class ChangeRelay {
         }
     }
 
+    boolean isIdle() {
+        return sent.isEmpty();
+    }
+
     /** Lets an edit of the peer list take effect. A request goes through the mailbox, because this round has ended. */
     void resize(PeerStatus status, Mailbox<Input> mailbox) {
         if (resizer.isSettled()) {

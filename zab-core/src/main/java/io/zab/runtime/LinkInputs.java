@@ -118,7 +118,8 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void heard(PeerId from, long link) {
-        rounds.deliver(peer -> peer.heard(from, link));
+        // These bytes usually complete a message, whose round follows at once.
+        rounds.deliverProgress(peer -> peer.heard(from, link));
     }
 
     @Override

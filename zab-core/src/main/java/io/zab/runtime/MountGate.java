@@ -310,6 +310,11 @@ final class MountGate implements ApplyThread.Announcements {
         }
     }
 
+    /** Whether {@link #advance} has no proposal or activation to watch. */
+    boolean isIdle() {
+        return allActive && held.isEmpty() && board.peer().ready() && requests.isIdle();
+    }
+
     /** During a change, both the old and the new voters must have a mount, because either set may end up deciding. */
     private void followVoters(PeerMembers members) {
         Set<PeerId> voters = new TreeSet<>(members.voters());
@@ -418,6 +423,12 @@ final class MountGate implements ApplyThread.Announcements {
     }
 
     // ---- Any thread
+
+    void requestVersion(int mount) {
+        if (requests.request(mount)) {
+            mailbox.put(peer -> {}); // The node may be idle.
+        }
+    }
 
     Zxid restoredFrom() {
         return restoredFrom;

@@ -94,7 +94,7 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public void requestVersion() {
-        gate.requests().request(id);
+        gate.requestVersion(id);
     }
 
     @Override

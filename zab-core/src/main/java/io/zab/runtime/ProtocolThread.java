@@ -11,9 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Drives the peer. Each round takes the queued inputs, passes them to the peer and dispatches its effects. A round runs
- * for each burst of input, and at least every tenth of a heartbeat or every 5 ms, whichever is longer. It does no I/O
- * and runs no application code. {@link RoundRunner} lets the log and network threads run rounds too; in the runtime,
- * "the protocol thread" means the thread that is running one.
+ * for each burst of input, and at least every tenth of a heartbeat or every 5 ms, whichever is longer. An idle node
+ * sleeps for up to a heartbeat instead. A round does no I/O and runs no application code. {@link RoundRunner} lets the
+ * log and network threads run rounds too; in the runtime, "the protocol thread" means the thread that is running
+ * one.
  *
  * <p>{@link StatusPublisher} reports the result of a round, and {@link ShutdownSequence} runs after the last one.
  */
@@ -58,7 +59,7 @@ final class ProtocolThread implements Runnable {
             peer.start(now);
             effects.flush();
             status.start(now);
-            rounds.runUntilStopped(this::round, () -> effects.commitDelay().limitWait(roundNanos));
+            rounds.runUntilStopped(this::round, effects.commitDelay()::limitWait);
         } catch (Throwable t) {
             stop.stop(Reason.INVARIANT_BROKEN, "the protocol thread failed: " + t, t);
         } finally {
@@ -90,7 +91,11 @@ final class ProtocolThread implements Runnable {
         if (peer.hasLeft()) {
             stop.close();
         }
-        status.afterRound(inputs.isEmpty(), now);
+        boolean idle = peer.idleNanos() > 0
+                && mounts.isIdle()
+                && effects.changes().relay().isIdle();
+        status.afterRound(idle || inputs.isEmpty(), now);
+        rounds.runAgainBy(now + (idle ? peer.idleNanos() : roundNanos));
         return peer.isWaitingForApply();
     }
 }

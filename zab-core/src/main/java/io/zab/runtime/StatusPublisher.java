@@ -90,7 +90,7 @@ final class StatusPublisher {
      * Building a status is costly relative to a short round, so it is published at most every 5 ms under load. Role
      * changes and failover steps are published immediately.
      *
-     * @param idle whether the round had no input
+     * @param idle whether the round had no input, or is the last before a long sleep
      */
     void afterRound(boolean idle, long now) {
         if (effects.hasEvents() || idle || now - statusNanos >= STATUS_NANOS) {

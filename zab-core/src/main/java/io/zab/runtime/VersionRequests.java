@@ -62,8 +62,10 @@ final class VersionRequests {
 
     // ---- Any thread
 
-    void request(int mount) {
-        requestIfNeededFor(mount, Integer.MAX_VALUE);
+    /** Returns whether this is the first request since the last round. */
+    boolean request(int mount) {
+        Entry entry = entries.get(mount);
+        return entry != null && !entry.requested.getAndSet(true);
     }
 
     void requestIfNeededFor(int mount, int version) {
@@ -83,6 +85,10 @@ final class VersionRequests {
     }
 
     // ---- Protocol thread
+
+    boolean isIdle() {
+        return entries.values().stream().allMatch(entry -> entry.activation.isIdle());
+    }
 
     void forEach(Consumer<RequestedActivation> action) {
         entries.values().forEach(entry -> action.accept(entry.activation));

@@ -41,6 +41,8 @@ final class LocalCluster {
     private int starts;
     boolean disksPaused;
     int roundMillis = 1;
+    /** True: messages are lost, but the links stay up. */
+    boolean silent;
 
     LocalCluster(int size) {
         this(size, 1);
@@ -206,6 +208,7 @@ final class LocalCluster {
         private long syncingThrough;
         private long syncedAt;
 
+        int periodicMessages;
         boolean diskPaused;
         /** The duration of each fsync. It covers the operations that were submitted before it began. */
         IntSupplier fsyncMillis = () -> 0;
@@ -257,8 +260,11 @@ final class LocalCluster {
 
         @Override
         public void send(PeerId to, long link, Message message) {
+            if (message instanceof Message.Heartbeat || message instanceof Message.LinkPing) {
+                periodicMessages++;
+            }
             network.addLast(() -> {
-                if (Long.valueOf(link).equals(linked.get(to))) {
+                if (!silent && Long.valueOf(link).equals(linked.get(to))) {
                     nodes.get(to).peer.message(id, link, message);
                 }
             });

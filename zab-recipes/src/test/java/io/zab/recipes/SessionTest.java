@@ -353,4 +353,30 @@ class SessionTest {
 
         assertThat(hold.isValid()).isTrue();
     }
+
+    @Test
+    void standaloneNodeRepeatsARejectedRefutation() {
+        ScriptedCluster alone = new ScriptedCluster();
+        alone.node(2).standalone = true;
+        Hold hold = alone.await(alone.zab(2).lock("billing").acquire());
+        alone.advance(ScriptedCluster.LEASE);
+
+        alone.node(2).rejections = 6;
+        alone.elect(1);
+        alone.advance(ScriptedCluster.LEASE.multipliedBy(2));
+
+        assertThat(alone.node(2).rejections).isZero();
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void standaloneNodeWithAHoldHasNothingDueForSeconds() {
+        ScriptedCluster alone = new ScriptedCluster();
+        alone.node(1).standalone = true;
+        Hold hold = alone.await(alone.zab(1).lock("billing").acquire());
+        alone.advance(Duration.ofSeconds(12));
+
+        assertThat(Duration.ofNanos(alone.zab(1).client().poll())).isGreaterThan(ScriptedCluster.LEASE);
+        assertThat(hold.isValid()).isTrue();
+    }
 }

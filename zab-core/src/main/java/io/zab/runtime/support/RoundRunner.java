@@ -3,7 +3,7 @@ package io.zab.runtime.support;
 import io.zab.Reason;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +20,8 @@ public final class RoundRunner {
         boolean run(List<Input> inputs);
     }
 
+    private static final Input WAKE_UP = peer -> {};
+
     private final Mailbox<Input> mailbox;
     private final StopSignal stop;
     private final ReentrantLock lock = new ReentrantLock();
@@ -31,20 +33,27 @@ public final class RoundRunner {
     private boolean reserved;
 
     private volatile boolean waitsForApply = true;
+    /** When the protocol thread wakes by itself. Only that thread writes it, under the lock. */
+    private long wakeAtNanos = System.nanoTime();
 
     public RoundRunner(Mailbox<Input> mailbox, StopSignal stop) {
         this.mailbox = mailbox;
         this.stop = stop;
     }
 
-    /** Runs rounds, at least one per interval, until the node stops. No thread runs a round afterwards. */
-    public void runUntilStopped(Round each, LongSupplier intervalNanos) {
+    /**
+     * Runs rounds until the node stops. No thread runs a round afterwards.
+     *
+     * @param limitWait may shorten the nanoseconds for which this thread is about to sleep
+     */
+    public void runUntilStopped(Round each, LongUnaryOperator limitWait) {
         protocolThread = Thread.currentThread();
         setRound(each);
         try {
             boolean running = true;
             while (running && stop.get() == null) {
-                mailbox.await(System.nanoTime() + intervalNanos.getAsLong());
+                long now = System.nanoTime();
+                mailbox.await(now + limitWait.applyAsLong(wakeAtNanos - now));
                 lock.lock();
                 try {
                     reserved = false;
@@ -55,6 +64,15 @@ public final class RoundRunner {
             }
         } finally {
             setRound(null);
+        }
+    }
+
+    /** Makes the next round run by this {@link System#nanoTime} value at the latest. Every round calls it. */
+    public void runAgainBy(long dueNanos) {
+        if (Thread.currentThread() == protocolThread) {
+            wakeAtNanos = dueNanos;
+        } else if (dueNanos - wakeAtNanos < 0) {
+            deliver(WAKE_UP);
         }
     }
 
@@ -92,7 +110,7 @@ public final class RoundRunner {
         }
     }
 
-    /** Queues a report of the state machine's progress. Unless the peer is waiting, it joins the next round. */
+    /** Queues a report of progress. Unless the peer waits for the state machine, it joins the next round. */
     public void deliverProgress(Input input) {
         mailbox.putWithoutWaking(input);
         if (waitsForApply) {

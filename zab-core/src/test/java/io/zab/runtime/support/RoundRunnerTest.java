@@ -21,12 +21,17 @@ class RoundRunnerTest {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop = new StopSignal(mailbox, "test", new NodeLog("test", PeerId.of(1)));
     private final RoundRunner rounds = new RoundRunner(mailbox, stop);
-    private final Thread protocol =
-            new Thread(() -> rounds.runUntilStopped(this::round, () -> TimeUnit.HOURS.toNanos(1)));
+    private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, nanos -> nanos));
+    private final CountDownLatch timerRound = new CountDownLatch(1);
+    private volatile long sleepNanos = TimeUnit.HOURS.toNanos(1);
     private volatile boolean waitsForApply;
 
     private boolean round(List<Input> inputs) {
         inputs.forEach(input -> input.deliverTo(null));
+        rounds.runAgainBy(System.nanoTime() + sleepNanos);
+        if (inputs.isEmpty() && sleepNanos == 1) {
+            timerRound.countDown();
+        }
         return waitsForApply;
     }
 
@@ -131,5 +136,11 @@ class RoundRunnerTest {
     void interruptSetDuringARoundDoesNotReachTheDeliveringThread() {
         rounds.deliverHere(peer -> Thread.currentThread().interrupt());
         assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void earlierDueTimeFromAnotherThreadsRoundEndsTheSleep() throws InterruptedException {
+        rounds.deliverHere(peer -> sleepNanos = 1);
+        assertThat(timerRound.await(30, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,15 @@ final class CallbackPool {
     private static final long CLOSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CLOSE_POLL_MILLIS = 1;
 
+    /** Whether the timer thread looks for stalls. It stops after a whole interval without callbacks. */
+    private enum Watch {
+        OFF,
+        ON,
+        RENEWED
+    }
+
+    private final AtomicReference<Watch> watch = new AtomicReference<>(Watch.OFF);
+    private final Runnable wakeTimer;
     private final @Nullable Executor executor;
     private final Consumer<Throwable> onFailure;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -58,6 +68,7 @@ final class CallbackPool {
         @Override
         public void execute(Runnable completion) {
             (saturated ? reserve : pool).execute(new Task(completion, this));
+            renewWatch();
         }
 
         @Override
@@ -127,7 +138,8 @@ final class CallbackPool {
         }
     }
 
-    CallbackPool(@Nullable Executor executor, Consumer<Throwable> onFailure) {
+    CallbackPool(@Nullable Executor executor, Consumer<Throwable> onFailure, Runnable wakeTimer) {
+        this.wakeTimer = wakeTimer;
         this.onFailure = onFailure;
         this.executor = executor;
     }
@@ -157,6 +169,14 @@ final class CallbackPool {
     /** Runs a listener. */
     void execute(Runnable callback) {
         pool.execute(new Task(callback, null));
+        renewWatch();
+    }
+
+    /** Call this after queueing a task, so that the timer thread either sees the task or is woken. */
+    private void renewWatch() {
+        if (watch.get() != Watch.RENEWED && watch.getAndSet(Watch.RENEWED) == Watch.OFF) {
+            wakeTimer.run();
+        }
     }
 
     /** Runs a short task of the recipes on a thread that callbacks cannot occupy. */
@@ -178,11 +198,16 @@ final class CallbackPool {
                 + handedOver.size();
     }
 
-    /** Adds threads where the oldest callback has waited too long. The timer thread calls this regularly. */
-    void growIfStalled() {
-        long now = System.nanoTime();
+    /**
+     * Adds threads where the oldest callback has waited too long. Returns the nanoseconds until the timer thread must
+     * call again; {@link Long#MAX_VALUE} if the next callback will wake it.
+     */
+    long growIfStalled(long now) {
+        if (watch.get() == Watch.OFF) {
+            return Long.MAX_VALUE;
+        }
         if (now - checkedAt < STALL_NANOS / 2) {
-            return;
+            return STALL_NANOS;
         }
         checkedAt = now;
         pools().forEach(each -> growIfStalled(each, now));
@@ -190,6 +215,10 @@ final class CallbackPool {
         if (saturated) {
             moveCompletionsToReserves();
         }
+        boolean idle = watch.getAndSet(Watch.ON) == Watch.ON
+                && !saturated
+                && pools().stream().allMatch(each -> each.getQueue().isEmpty() && each.getCorePoolSize() == 1);
+        return idle && watch.compareAndSet(Watch.ON, Watch.OFF) ? Long.MAX_VALUE : STALL_NANOS;
     }
 
     private static void growIfStalled(ThreadPoolExecutor pool, long now) {

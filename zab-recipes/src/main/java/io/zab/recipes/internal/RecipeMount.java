@@ -51,6 +51,8 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     private static final int MOUNT_ID = 256;
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
     private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Nothing depends on this limit. It bounds the harm of a missed wake-up. */
+    private static final long SLEEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Passes records through undecoded, so that the state machine can refuse a malformed one instead of stopping. */
     private static final Codec<byte[]> RAW = new Codec<>() {
@@ -82,10 +84,12 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     private volatile @Nullable Thread applyThread;
     private volatile long appliedZxid;
     private volatile boolean stopped;
+    /** Repeats the timer thread's permit, which a wait for a lock may consume. */
+    private volatile boolean woken;
 
     public RecipeMount(CoordinationOptions options) {
         this.options = options;
-        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail);
+        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail, this::wakeUp);
         this.engine = new Engine(this);
         this.client = engine.client();
         client.setApplication(new Application(options.application(), options.formerApplication(), options.namespace()));
@@ -216,6 +220,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     @Override
     public void wakeUp() {
+        woken = true;
         LockSupport.unpark(timer);
     }
 
@@ -303,16 +308,16 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     private void runTimer() {
         while (!stopped) {
             drainInbox();
+            woken = false;
             long wait = 0;
             try {
                 wait = client.poll();
-                callbacks.growIfStalled();
+                wait = Math.min(wait, callbacks.growIfStalled(System.nanoTime()));
             } catch (Throwable e) {
                 stopAfter(e);
             }
-            // Check again before parking: a lock wait in the calls above may have consumed an unpark().
-            if (inbox.isEmpty() && !stopped) {
-                LockSupport.parkNanos(this, Math.min(wait, CallbackPool.STALL_NANOS));
+            if (!woken && inbox.isEmpty() && !stopped) {
+                LockSupport.parkNanos(this, Math.min(wait, SLEEP_MAX_NANOS));
             }
             Thread.interrupted();
         }

@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,10 +59,12 @@ final class Exchanges {
     void serve(Routes served, Gate guard) {
         gate = guard;
         routes = served;
-        Periodic.repeat(
+        // A request that begins during a long gap cannot be overdue before its end.
+        long idleMillis = Math.max(SWEEP_MILLIS, Math.min(1_000, bounds.stall().toMillis()));
+        Periodic.loop(
                 timer,
-                SWEEP_MILLIS,
-                () -> inFlight.forEach(Exchange::abortIfOverdue),
+                () -> inFlight.isEmpty() ? idleMillis : SWEEP_MILLIS,
+                List.of(() -> inFlight.forEach(Exchange::abortIfOverdue)),
                 LOG,
                 "could not end an overdue request");
     }

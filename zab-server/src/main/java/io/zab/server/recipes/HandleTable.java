@@ -70,4 +70,8 @@ final class HandleTable<H extends Handle> {
         }
         handles.values().removeIf(Handle::hasEnded);
     }
+
+    boolean isEmpty() {
+        return handles.isEmpty();
+    }
 }

@@ -42,6 +42,10 @@ final class LockRoutes {
         requests.sweep();
     }
 
+    boolean isIdle() {
+        return requests.isEmpty();
+    }
+
     private Action acquire(Call call) {
         String name = call.name(0, "lock name");
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;

@@ -84,6 +84,10 @@ public final class OwnershipLog implements AutoCloseable {
         }
     }
 
+    synchronized boolean isEnabled() {
+        return out != null;
+    }
+
     private void write(Hold hold, Interval interval, @Nullable Instant until) {
         if (out == null) {
             return;

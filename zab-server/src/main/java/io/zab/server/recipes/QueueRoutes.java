@@ -90,6 +90,10 @@ final class QueueRoutes {
         receipts.sweep();
     }
 
+    boolean isIdle() {
+        return receipts.isEmpty();
+    }
+
     private static String name(Call call) {
         return call.name(0, "queue name");
     }

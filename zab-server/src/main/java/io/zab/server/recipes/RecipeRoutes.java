@@ -72,7 +72,15 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
                         (request, threads) -> serve(route, request, threads)))
                 .toList();
         List<Runnable> sweeps = List.of(locks::sweep, queues::sweep, work::sweep, ownership::sample);
-        sweeps.forEach(sweep -> Periodic.repeat(timer, SWEEP_MILLIS, sweep, LOG, "could not expire a handle"));
+        // A lock request or worker that begins during a long gap cannot expire before its end.
+        Periodic.loop(
+                timer,
+                () -> locks.isIdle() && queues.isIdle() && work.isIdle() && !ownership.isEnabled()
+                        ? Ttl.MIN_MILLIS
+                        : SWEEP_MILLIS,
+                sweeps,
+                LOG,
+                "could not expire a handle");
     }
 
     @Override

@@ -41,6 +41,10 @@ final class WorkRoutes {
         workers.sweep();
     }
 
+    boolean isIdle() {
+        return workers.isEmpty();
+    }
+
     private static String name(Call call) {
         return call.name(0, "group name");
     }

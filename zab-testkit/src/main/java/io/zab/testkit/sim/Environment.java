@@ -44,6 +44,11 @@ public interface Environment {
     /** Runs {@code action} later, unless the process has ended by then. */
     void schedule(SimProcess process, Work work, Runnable action);
 
+    /** Wakes an idle process after this time on its own clock. Returns false if it must keep ticking instead. */
+    default boolean wakeAfter(SimProcess process, long nanos, Runnable action) {
+        return false;
+    }
+
     /** Sends a message. */
     void transmit(SimProcess from, PeerId to, long link, Message message);
 

@@ -57,6 +57,10 @@ public final class SimProcess {
     private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
     private @Nullable ProcessHost host;
     private boolean roundPlanned;
+    /** Whether the peer is idle, and gets no ticks until its clock shows {@link #wakeAt}. */
+    private boolean asleep;
+
+    private long wakeAt;
     private boolean inRound;
     private boolean dead;
     private boolean leaving;
@@ -212,11 +216,27 @@ public final class SimProcess {
 
     private void tickLater() {
         environment.schedule(this, Environment.Work.TICK, () -> {
-            if (!roundPlanned) {
+            if (!roundPlanned && !asleep) {
                 round();
             }
             tickLater();
         });
+    }
+
+    private void sleepIfIdle() {
+        long nanos = peer.idleNanos();
+        long due = clock() + nanos;
+        if (nanos == 0) {
+            asleep = false;
+        } else if (!asleep || due - wakeAt < 0) {
+            wakeAt = due;
+            asleep = environment.wakeAfter(this, nanos, () -> {
+                if (asleep && wakeAt == due) {
+                    asleep = false;
+                    wake();
+                }
+            });
+        }
     }
 
     /** Puts an input into the mailbox. */
@@ -243,6 +263,7 @@ public final class SimProcess {
                 next.accept(watched);
             }
             watched.endOfInput();
+            sleepIfIdle();
         });
         if (host != null) {
             host.afterRound(effects.leads());

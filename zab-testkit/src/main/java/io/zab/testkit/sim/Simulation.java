@@ -330,6 +330,12 @@ public final class Simulation implements Environment {
         after(delay, () -> whenRunnable(process, work, action));
     }
 
+    @Override
+    public boolean wakeAfter(SimProcess process, long nanos, Runnable action) {
+        after(machines.clock(process.id()).virtualNanosFor(nanos) + 1, () -> whenRunnable(process, Work.TICK, action));
+        return true;
+    }
+
     private long readNanos() {
         boolean slow = options.slowReads > 0 && faults.areOn() && latencies.nextInt(100) < options.slowReads;
         return slow ? options.timings.heartbeat().toNanos() : options.writeNanos;

@@ -32,6 +32,7 @@ final class LeaderDuties {
     /** The follower timeouts that observers get to find a new leader. Only a connected one can hold a version back. */
     private static final int RECONNECT_TIMEOUTS = 3;
 
+    private static final long IDLE_PATROL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private record Gone(Sessions.Command.ReleaseGone command, long until) {}
@@ -255,7 +256,15 @@ final class LeaderDuties {
         if (client.host().isActive()) {
             List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
         }
-        client.scheduler().after(client.settings().timeouts().heartbeat().toNanos(), () -> patrol(current));
+        // A standalone node has no peers to watch.
+        boolean idle = current.toSuspect.isEmpty()
+                && current.suspecting.isEmpty()
+                && client.state().version() == ReplicatedState.VERSION
+                && client.host().isStandalone();
+        long gap = idle
+                ? IDLE_PATROL_NANOS
+                : client.settings().timeouts().heartbeat().toNanos();
+        client.scheduler().after(gap, () -> patrol(current));
     }
 
     private void proposeSuspicion(Term current, int peer) {

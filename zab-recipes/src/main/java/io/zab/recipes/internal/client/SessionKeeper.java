@@ -30,6 +30,8 @@ public final class SessionKeeper {
         Lease lease;
         /** The suspicion that was last answered; 0 once the state shows none. */
         long refuted;
+        /** Whether the lease has no time limit, and so needs no renewals. */
+        boolean unlimited;
 
         Attempt(long nonce, long proposedAt) {
             this.nonce = nonce;
@@ -157,6 +159,9 @@ public final class SessionKeeper {
         client.host().propose(refute, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
+                if (attempt.unlimited) {
+                    client.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, this::refresh);
+                }
             }
         });
     }
@@ -164,7 +169,7 @@ public final class SessionKeeper {
     private void scheduleRenewal(Attempt attempt) {
         client.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, () -> {
             refresh();
-            if (isCurrent(attempt)) {
+            if (isCurrent(attempt) && !attempt.unlimited) {
                 renew(attempt);
                 scheduleRenewal(attempt);
             }
@@ -187,7 +192,8 @@ public final class SessionKeeper {
 
     private void extend(Attempt attempt, long renewalBegan) {
         // A standalone node applies the end of its session before any later grant, so its lease needs no time limit.
-        long until = renewalBegan + (client.host().isStandalone() ? RecipeHost.NEVER.toNanos() : leaseNanos());
+        attempt.unlimited = client.host().isStandalone();
+        long until = renewalBegan + (attempt.unlimited ? RecipeHost.NEVER.toNanos() : leaseNanos());
         if (attempt.lease != null) {
             attempt.lease.extendTo(until);
         } else if (client.scheduler().now() < until) {
