@@ -21,7 +21,7 @@ public final class Wakeups {
     private long sinceNanos;
 
     /** Wakes a thread now, or at the calling thread's next {@link #release}. */
-    static void wake(Thread thread) {
+    public static void wake(Thread thread) {
         Wakeups own = DEFERRING.get();
         if (own == null) {
             LockSupport.unpark(thread);

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -146,7 +145,7 @@ final class CallbackPool {
 
     private ThreadPoolExecutor newPool(int threadsMax) {
         return new ThreadPoolExecutor(
-                1, threadsMax, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+                1, threadsMax, IDLE_SECONDS, TimeUnit.SECONDS, new CallbackQueue(), this::newThread);
     }
 
     private List<ThreadPoolExecutor> pools() {
