@@ -83,7 +83,12 @@ public final class ConfigHandle implements ConfigStore {
 
     @Override
     public CompletableFuture<Long> put(String key, byte[] value) {
-        return commit(List.of(new Operation.Put(key, value, false)), Long.class::cast);
+        Refusal refusal = Checks.first(Checks.name("key", key), Checks.value(value));
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        byte[] record = PlainPut.encode(key, value);
+        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
     }
 
     @Override

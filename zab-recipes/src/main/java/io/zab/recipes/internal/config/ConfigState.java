@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.config;
 
 import io.zab.Codec;
-import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
 import io.zab.recipes.internal.config.ConfigView.KeyChange;
@@ -10,12 +9,12 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Section;
 import io.zab.recipes.internal.state.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +25,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The change log and the history of deleted keys have their own memory budget, so a deletion frees memory at once.
  */
 public final class ConfigState extends RecipeState<ConfigCommand> {
-    private static final long ONLY_ROW = 0;
+    static final byte CODE = 4;
 
     private final Table<String, KeyHistory> keys = new Table<>(
             Codec.strings(),
             KeyHistory.CODEC,
             (key, history) -> history.current().present() ? history.charge(key) : 0);
-    private final Table<Long, Revision> log =
-            new Table<>(Codec.longs(), Codec.records(Revision.class), (zxid, revision) -> revision.charge());
-    private final Table<Long, Long> trimmedThrough = new Table<>(Codec.longs(), Codec.longs(), (row, zxid) -> 0);
-    private final List<Table<?, ?>> tables = List.of(keys, log, trimmedThrough);
+    private final ChangeLog log = new ChangeLog();
     private final Map<Long, TreeSet<String>> ephemeralKeys = new HashMap<>();
     /** The writes of the current record. */
     private final TreeMap<String, Version> writes = new TreeMap<>();
@@ -43,12 +39,11 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     private @Nullable Revision lastRevision;
 
     public ConfigState(ReplicatedState state) {
-        super(state, 4, Codec.records(ConfigCommand.class));
+        super(state, CODE, Codec.records(ConfigCommand.class));
     }
 
     ConfigView view() {
-        Long trimmed = trimmedThrough.get(ONLY_ROW);
-        return new ConfigView(keys.rows(), log.rows(), state.zxid(), trimmed == null ? 0 : trimmed);
+        return new ConfigView(keys.rows(), log.view(), state.zxid(), log.trimmedThrough());
     }
 
     /** Returns what the last record changed; null if it changed no key. */
@@ -82,6 +77,12 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             }
         }
         return refusal;
+    }
+
+    @Override
+    protected @Nullable ConfigCommand decode(byte[] record) {
+        ConfigCommand put = PlainPut.decode(record);
+        return put != null ? put : super.decode(record);
     }
 
     @Override
@@ -213,8 +214,8 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             charge += Table.charge(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
         }
         writes.clear();
-        lastRevision = new Revision(changes, charge);
-        log.put(state.zxid(), lastRevision);
+        lastRevision = Revision.of(state.zxid(), changes, charge);
+        log.add(lastRevision);
         trim();
     }
 
@@ -229,14 +230,14 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     private void trim() {
-        while (log.rows().size() > Limits.CHANGE_LOG_REVISIONS || log.bytes() > Limits.CHANGE_LOG_BYTES) {
-            PersistentMap.Node<Long, Revision> oldest =
-                    Objects.requireNonNull(log.rows().first());
-            log.remove(oldest.key());
-            trimmedThrough.put(ONLY_ROW, oldest.key());
-            for (KeyChange change : oldest.value().changes()) {
+        while (log.size() > Limits.CHANGE_LOG_REVISIONS || log.bytes() > Limits.CHANGE_LOG_BYTES) {
+            Revision oldest = log.removeOldest();
+            if (!oldest.deletes()) {
+                continue;
+            }
+            for (KeyChange change : oldest.changes()) {
                 if (!change.after().present()
-                        && keys.require(change.key()).current().revision() == oldest.key()) {
+                        && keys.require(change.key()).current().revision() == oldest.zxid()) {
                     keys.remove(change.key());
                 }
             }
@@ -249,8 +250,8 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     @Override
-    protected List<Table<?, ?>> tables() {
-        return tables;
+    protected List<Section> tables() {
+        return List.of(keys, log);
     }
 
     @Override

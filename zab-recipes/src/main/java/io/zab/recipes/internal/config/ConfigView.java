@@ -7,7 +7,6 @@ import io.zab.recipes.config.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +16,7 @@ import java.util.Optional;
  * @param revision every change up to this zxid is included, and no later one
  * @param trimmedThrough the change log lacks changes at or before this revision
  */
-record ConfigView(
-        PersistentMap<String, KeyHistory> keys, PersistentMap<Long, Revision> log, long revision, long trimmedThrough) {
+record ConfigView(PersistentMap<String, KeyHistory> keys, ChangeLog.View log, long revision, long trimmedThrough) {
     /** A restore that relies on the clock skips at least this many epochs. */
     private static final long RESTORE_EPOCHS_MIN = 1_000;
 
@@ -31,9 +29,18 @@ record ConfigView(
      *
      * @param changes in key order
      * @param charge includes the history of the keys that it deletes, which lives as long as this entry
+     * @param deletes whether it deletes a key. This spares trimming a visit to the changes
      */
-    record Revision(List<KeyChange> changes, long charge) {
-        List<Change> under(String prefix, long revision) {
+    record Revision(long zxid, List<KeyChange> changes, long charge, boolean deletes) {
+        static Revision of(long zxid, List<KeyChange> changes, long charge) {
+            boolean deletes = false;
+            for (KeyChange change : changes) {
+                deletes |= !change.after().present();
+            }
+            return new Revision(zxid, changes, charge, deletes);
+        }
+
+        List<Change> under(String prefix) {
             int found =
                     Collections.binarySearch(changes, new KeyChange(prefix, Version.ABSENT, Version.ABSENT), BY_KEY);
             int from = found >= 0 ? found : -found - 1;
@@ -47,7 +54,7 @@ record ConfigView(
             return changes.subList(from, to).stream()
                     .map(change -> new Change(
                             change.key(),
-                            revision,
+                            zxid,
                             change.before().toEntry(change.key()),
                             change.after().toEntry(change.key())))
                     .toList();
@@ -60,10 +67,9 @@ record ConfigView(
      * for some revisions that were not lost, if no key changed between them and the next election.
      */
     boolean mayHaveLost(long seen) {
-        PersistentMap.Node<Long, Revision> floor = log.floor(seen);
-        Iterator<PersistentMap.Node<Long, Revision>> later = log.from(seen + 1).iterator();
-        long before = floor == null ? trimmedThrough : floor.key();
-        long after = later.hasNext() ? later.next().key() : revision;
+        Revision later = log.after(seen);
+        long before = Math.max(trimmedThrough, log.floor(seen));
+        long after = later == null ? revision : later.zxid();
         return seen > before && epoch(seen) < epoch(after) && epoch(after) - epoch(before) >= RESTORE_EPOCHS_MIN;
     }
 

@@ -6,17 +6,11 @@ import io.zab.recipes.internal.state.Table;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The latest versions of one key.
- *
- * @param versions newest first; never empty
- * @param versionBytes the sum of their charges. It is not stored, and avoids summing them on each write
- */
-record KeyHistory(List<Version> versions, long versionBytes) {
+/** The latest versions of one key. Immutable. */
+final class KeyHistory {
     private record Stored(List<Version> versions) {}
 
     static final Codec<KeyHistory> CODEC = new Codec<>() {
@@ -24,41 +18,65 @@ record KeyHistory(List<Version> versions, long versionBytes) {
 
         @Override
         public void write(KeyHistory history, DataOutput out) throws IOException {
-            stored.write(new Stored(history.versions), out);
+            stored.write(new Stored(history.versions()), out);
         }
 
         @Override
         public KeyHistory read(DataInput in) throws IOException {
             List<Version> versions = stored.read(in).versions;
             return new KeyHistory(
-                    versions, versions.stream().mapToLong(Version::charge).sum());
+                    versions.toArray(Version[]::new),
+                    versions.stream()
+                            .mapToInt(version -> (int) version.charge())
+                            .toArray(),
+                    versions.stream().mapToLong(Version::charge).sum());
         }
     };
 
+    private final Version[] versions;
+    /** The charge of each version. Reading it from an old version would cost each write two cache misses. */
+    private final int[] charges;
+
+    private final long versionBytes;
+
+    private KeyHistory(Version[] versions, int[] charges, long versionBytes) {
+        this.versions = versions;
+        this.charges = charges;
+        this.versionBytes = versionBytes;
+    }
+
     /** Returns the history after a write. {@code before} is null for a new key. */
     static KeyHistory after(@Nullable KeyHistory before, Version written) {
-        List<Version> older = before == null ? List.of() : before.versions;
-        List<Version> versions = new ArrayList<>(Math.min(older.size() + 1, Limits.KEY_VERSIONS));
-        versions.add(written);
-        for (int i = 0; i < Math.min(older.size(), Limits.KEY_VERSIONS - 1); i++) {
-            versions.add(older.get(i));
+        int kept = before == null ? 0 : Math.min(before.versions.length, Limits.KEY_VERSIONS - 1);
+        Version[] versions = new Version[kept + 1];
+        int[] charges = new int[kept + 1];
+        versions[0] = written;
+        charges[0] = (int) written.charge();
+        if (before != null) {
+            System.arraycopy(before.versions, 0, versions, 1, kept);
+            System.arraycopy(before.charges, 0, charges, 1, kept);
         }
-        return new KeyHistory(versions, versionBytesAfter(before, written));
+        return new KeyHistory(versions, charges, versionBytesAfter(before, written));
     }
 
     static long versionBytesAfter(@Nullable KeyHistory before, Version written) {
         long bytes = written.charge();
         if (before != null) {
             bytes += before.versionBytes;
-            for (int i = Limits.KEY_VERSIONS - 1; i < before.versions.size(); i++) {
-                bytes -= before.versions.get(i).charge();
+            for (int i = Limits.KEY_VERSIONS - 1; i < before.charges.length; i++) {
+                bytes -= before.charges[i];
             }
         }
         return bytes;
     }
 
+    /** Returns at least one version, newest first. */
+    List<Version> versions() {
+        return List.of(versions);
+    }
+
     Version current() {
-        return versions.get(0);
+        return versions[0];
     }
 
     long charge(String key) {

@@ -2,7 +2,6 @@ package io.zab.recipes.internal.config;
 
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
-import io.zab.collect.PersistentMap;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
@@ -79,7 +78,10 @@ final class Watches implements StateListener {
             cursors.all().forEach(Cursor::onChange);
         } else {
             Set<String> prefixes = new LinkedHashSet<>();
-            view.log().from(checked + 1).forEach(row -> collectPrefixes(row.value(), prefixes));
+            ChangeLog.View log = view.log();
+            for (ConfigView.Revision row = log.after(checked); row != null; row = log.after(row.zxid())) {
+                collectPrefixes(row, prefixes);
+            }
             notifyCursors(prefixes);
         }
         checked = view.revision();
@@ -211,10 +213,11 @@ final class Watches implements StateListener {
                 return call(view.revision(), () -> watcher.onReset(entries));
             }
             int delivered = 0;
-            for (PersistentMap.Node<Long, ConfigView.Revision> row : view.log().from(seen + 1)) {
-                List<Change> changes = row.value().under(prefix, row.key());
+            ChangeLog.View log = view.log();
+            for (ConfigView.Revision row = log.after(seen); row != null; row = log.after(row.zxid())) {
+                List<Change> changes = row.under(prefix);
                 if (!changes.isEmpty()
-                        && (delivered++ == REVISIONS_PER_TURN || !call(row.key(), () -> watcher.onChanges(changes)))) {
+                        && (delivered++ == REVISIONS_PER_TURN || !call(row.zxid(), () -> watcher.onChanges(changes)))) {
                     return false;
                 }
             }

@@ -45,21 +45,26 @@ public abstract class RecipeState<C> {
     }
 
     final Object decodeAndApply(byte[] record) {
+        C command = decode(record);
+        return command == null ? ReplicatedState.MALFORMED : apply(command);
+    }
+
+    /** Returns the command of one of this part's records; null if it is malformed. */
+    protected @Nullable C decode(byte[] record) {
         RecordInput in = new RecordInput(record, 1);
-        C command;
         try {
-            command = commands.read(new DataInputStream(in));
+            C command = commands.read(new DataInputStream(in));
+            return in.available() == 0 ? command : null;
         } catch (IOException e) {
-            return ReplicatedState.MALFORMED;
+            return null;
         }
-        return in.available() == 0 ? apply(command) : ReplicatedState.MALFORMED;
     }
 
     /** Returns the result for the proposer: a {@link Refusal}, a {@code Boolean} or a {@code Long}. */
     protected abstract Object apply(C command);
 
     /** Returns its tables, in snapshot order. */
-    protected abstract List<Table<?, ?>> tables();
+    protected abstract List<? extends Section> tables();
 
     /**
      * Returns the part that holds what a later mount version adds to this one, or null. The commands and rows of a
@@ -73,7 +78,7 @@ public abstract class RecipeState<C> {
     protected void reindex() {}
 
     /** Returns the tables whose rows count against {@link Limits#TOTAL_BYTES}. */
-    protected List<Table<?, ?>> chargedTables() {
+    protected List<? extends Section> chargedTables() {
         return tables();
     }
 

@@ -36,8 +36,8 @@ public final class ReplicatedState {
     private final List<RecipeState<?>> parts = new ArrayList<>();
 
     private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
-    private final List<Table<?, ?>> charged = new ArrayList<>();
-    private final List<Table<?, ?>> reserved = new ArrayList<>();
+    private final List<Section> charged = new ArrayList<>();
+    private final List<Section> reserved = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
@@ -177,9 +177,9 @@ public final class ReplicatedState {
         return bytesOf(charged);
     }
 
-    private static long bytesOf(List<Table<?, ?>> tables) {
+    private static long bytesOf(List<Section> tables) {
         long bytes = 0;
-        for (Table<?, ?> table : tables) {
+        for (Section table : tables) {
             bytes += table.bytes();
         }
         return bytes;
@@ -198,7 +198,7 @@ public final class ReplicatedState {
     }
 
     /** Counts a table against {@link Limits#RESERVED_BYTES} too. Its new rows must pass {@link #checkReserve}. */
-    public void reserveFor(Table<?, ?> table) {
+    public void reserveFor(Section table) {
         reserved.add(table);
     }
 
@@ -290,10 +290,9 @@ public final class ReplicatedState {
     public Snapshot snapshot() {
         long at = zxid;
         int written = version;
-        boolean optional = tables(written, true).stream()
-                .anyMatch(table -> table.isOptional() && table.rows().size() > 0);
+        boolean optional = tables(written, true).stream().anyMatch(table -> table.isOptional() && table.size() > 0);
         List<Snapshot> views =
-                tables(written, optional).stream().map(Table::snapshot).toList();
+                tables(written, optional).stream().map(Section::snapshot).toList();
         return out -> {
             out.writeInt(optional ? written | WITH_OPTIONAL : written);
             out.writeLong(at);
@@ -313,8 +312,8 @@ public final class ReplicatedState {
         }
         long at = in.readLong();
         List<Runnable> installs = new ArrayList<>();
-        List<Table<?, ?>> present = tables(stored, header != stored);
-        for (Table<?, ?> table : tables(VERSION, true)) {
+        List<Section> present = tables(stored, header != stored);
+        for (Section table : tables(VERSION, true)) {
             installs.add(present.contains(table) ? table.read(in) : table::clear);
         }
         return () -> {
@@ -327,10 +326,10 @@ public final class ReplicatedState {
         };
     }
 
-    private List<Table<?, ?>> tables(int ofVersion, boolean withOptional) {
+    private List<Section> tables(int ofVersion, boolean withOptional) {
         return parts.stream()
                 .filter(part -> versionOfPart(part.code()) <= ofVersion)
-                .flatMap(part -> part.tables().stream())
+                .<Section>flatMap(part -> part.tables().stream())
                 .filter(table -> table.firstVersion() <= ofVersion)
                 .filter(table -> withOptional || !table.isOptional())
                 .toList();

@@ -9,10 +9,10 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted table of immutable rows. All replicated state lives in tables; everything else is an index that can be
+ * A sorted table of immutable rows. All replicated state lives in sections; everything else is an index that can be
  * rebuilt from them. A table also sums the memory that its rows are charged for.
  */
-public final class Table<K extends Comparable<K>, V> {
+public final class Table<K extends Comparable<K>, V> implements Section {
     /** The charge for a row apart from its text and value. It includes the row's index entries. */
     public static final int ROW_BYTES = 320;
 
@@ -45,11 +45,13 @@ public final class Table<K extends Comparable<K>, V> {
         return since(3);
     }
 
-    boolean isOptional() {
+    @Override
+    public boolean isOptional() {
         return optional;
     }
 
-    int firstVersion() {
+    @Override
+    public int firstVersion() {
         return firstVersion;
     }
 
@@ -92,16 +94,24 @@ public final class Table<K extends Comparable<K>, V> {
         return rows;
     }
 
+    @Override
+    public int size() {
+        return rows.size();
+    }
+
+    @Override
     public long bytes() {
         return bytes;
     }
 
-    void clear() {
+    @Override
+    public void clear() {
         rows = PersistentMap.empty();
         bytes = 0;
     }
 
-    Snapshot snapshot() {
+    @Override
+    public Snapshot snapshot() {
         PersistentMap<K, V> view = rows;
         return out -> {
             out.writeInt(view.size());
@@ -112,8 +122,8 @@ public final class Table<K extends Comparable<K>, V> {
         };
     }
 
-    /** Reads a snapshot without changing the table, and returns the action that installs it. */
-    Runnable read(DataInput in) throws IOException {
+    @Override
+    public Runnable read(DataInput in) throws IOException {
         Table<K, V> read = new Table<>(keys, values, charge);
         for (int left = in.readInt(); left > 0; left--) {
             read.put(keys.read(in), values.read(in));
