@@ -24,7 +24,12 @@ public interface MountHost {
          */
         CONTROL,
         /** Waits for capacity like {@link #DEFAULT}, and completes like {@link #DIRECT}. */
-        DIRECT_WAITING
+        DIRECT_WAITING,
+        /**
+         * For commands that bulk writes must not shut out. It is like {@link #DIRECT}, but a command of up to 4 KiB may
+         * also use capacity that a saturated node withholds from those writes, and some permits of {@link #CONTROL}.
+         */
+        PRIORITY
     }
 
     /** The number of operations that may be in flight on {@link Lane#CONTROL}. */

@@ -110,7 +110,11 @@ public final class NodeStarter {
         this.store = store;
         this.recovered = store.recovered();
         this.log = new NodeLog(config.cluster(), config.self(), settingNames);
-        this.permits = new Permits(config.outstandingRequestsMax(), config.outstandingBytesMax());
+        this.permits = new Permits(
+                config.outstandingRequestsMax(),
+                config.outstandingBytesMax(),
+                config.timeouts().followerTimeout(),
+                System::nanoTime);
         this.payloadLimit = new PayloadLimitWatch(config, storedLimit, permits, log);
         this.board = new StatusBoard(
                 config.cluster(),

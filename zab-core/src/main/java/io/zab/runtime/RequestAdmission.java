@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * otherwise its future fails with the reason. Thread-safe.
  */
 final class RequestAdmission {
+    private static final int PRIORITY_BYTES_MAX = 4096;
+    /** The control permits that the priority lane leaves free, for releases and for the upkeep of sessions. */
+    private static final int CONTROL_PERMITS_KEPT = MountHost.CONTROL_PERMITS * 5 / 8;
+
     private final Mailbox<Input> mailbox;
     private final Permits permits;
     private final LoadShedder shedder;
@@ -77,7 +81,12 @@ final class RequestAdmission {
             return failed(exceptions.deadlineBeforeStart(prefix, operation.deadline()));
         }
         if (operation.lane() == Lane.CONTROL) {
+            permits.onUrgent();
             return admitControl(operation, prefix);
+        }
+        if (operation.lane() == Lane.PRIORITY && operation.size() <= PRIORITY_BYTES_MAX) {
+            permits.onUrgent();
+            return admitPriority(operation, prefix);
         }
         String tooSlow =
                 operation instanceof PendingProposal ? shedder.check(operation.deadline(), System.nanoTime()) : null;
@@ -91,11 +100,18 @@ final class RequestAdmission {
                 return failed(refusal);
             }
         }
-        if (!mailbox.put(operation)) {
-            permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
-            return failed(exceptions.closed(prefix, stop.describeFailure()));
+        return enqueue(operation, prefix);
+    }
+
+    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitPriority(
+            A operation, String prefix) {
+        if (!permits.tryTakeUnthrottled(operation.size(), false)) {
+            if (!permits.tryTakeControl(-CONTROL_PERMITS_KEPT)) {
+                return failed(exceptions.overloaded(prefix, false, ""));
+            }
+            operation.useLane(Lane.CONTROL); // The lane decides which kind of permit is released.
         }
-        return operation.future();
+        return enqueue(operation, prefix);
     }
 
     private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
@@ -104,17 +120,29 @@ final class RequestAdmission {
             return failed(new OverloadedException(prefix + "all " + MountHost.CONTROL_PERMITS
                     + " permits of the control lane are in use. Retry when some operations have completed"));
         }
-        if (!mailbox.put(operation)) {
-            permits.releaseControl(1);
-            return failed(exceptions.closed(prefix, stop.describeFailure()));
+        return enqueue(operation, prefix);
+    }
+
+    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> enqueue(
+            A operation, String prefix) {
+        if (mailbox.put(operation)) {
+            return operation.future();
         }
-        return operation.future();
+        if (operation.lane() == Lane.CONTROL) {
+            permits.releaseControl(1);
+        } else {
+            permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
+        }
+        return failed(exceptions.closed(prefix, stop.describeFailure()));
     }
 
     /** Returns null once a permit is taken, or the exception to fail with. */
     private @Nullable ZabException awaitCapacity(PendingOperation<?> operation, String prefix) {
         // The apply thread and callbacks release the permits, so they must not wait for one.
-        if (!waitForRoom || operation.lane() == Lane.DIRECT || threads.isApplicationThread()) {
+        if (!waitForRoom
+                || operation.lane() == Lane.DIRECT
+                || operation.lane() == Lane.PRIORITY
+                || threads.isApplicationThread()) {
             RuntimeMark.REJECTED_AS_OVERLOADED.hit();
             return exceptions.overloaded(prefix, operation.isLocal(), "");
         }

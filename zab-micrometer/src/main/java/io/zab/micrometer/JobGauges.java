@@ -6,6 +6,7 @@ import io.zab.recipes.job.JobStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -46,15 +47,18 @@ final class JobGauges {
                     outcome.name().toLowerCase(Locale.ROOT));
         }
         if (!name.equals(RecipeMetrics.OTHER)) {
-            bindLastSuccess(meters, name, latest);
+            bindLastSuccess(meters, name, () -> latest.get().find(name));
         }
     }
 
-    static void bindLastSuccess(Meters meters, String name, Supplier<JobGauges> latest) {
+    static void bindLastSuccess(Meters meters, String name, Supplier<Optional<JobStatus>> status) {
         meters.gauge(
                 "zab.jobs.last.success",
                 "The Unix time in seconds at which the job last succeeded",
-                () -> latest.get().lastSuccess(name),
+                () -> status.get()
+                        .flatMap(JobStatus::lastSuccessTime)
+                        .orElse(Instant.EPOCH)
+                        .getEpochSecond(),
                 "name",
                 name);
     }
@@ -78,16 +82,13 @@ final class JobGauges {
         return value(name, totals.runs(outcome), job -> job.runs(outcome));
     }
 
-    private long lastSuccess(String name) {
-        return value(name, 0, job -> job.lastSuccessTime().orElse(Instant.EPOCH).getEpochSecond());
+    private Optional<JobStatus> find(String name) {
+        return named.stream().filter(job -> job.name().equals(name)).findFirst();
     }
 
     private long value(String name, long total, ToLongFunction<JobStatus> ofJob) {
         return name.equals(RecipeMetrics.OTHER)
                 ? total - named.stream().mapToLong(ofJob).sum()
-                : named.stream()
-                        .filter(job -> job.name().equals(name))
-                        .mapToLong(ofJob)
-                        .sum();
+                : find(name).map(ofJob::applyAsLong).orElse(0L);
     }
 }

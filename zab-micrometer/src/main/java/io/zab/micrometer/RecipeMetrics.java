@@ -117,10 +117,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     }
 
     private void bindLastSuccess(Meters meters, String job) {
-        JobGauges.bindLastSuccess(
-                meters,
-                job,
-                () -> new JobGauges(recipes.overview(Set.of(job)), node.status().id()));
+        JobGauges.bindLastSuccess(meters, job, () -> recipes.jobControl(job).localStatus());
     }
 
     private void bindName(Meters meters, String name) {

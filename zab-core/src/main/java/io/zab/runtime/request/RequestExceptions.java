@@ -59,7 +59,8 @@ public final class RequestExceptions {
                         + permits.requestsMax()
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
-                        + permits.bytesMax() + " bytes";
+                        + permits.bytesMax() + " bytes"
+                        + (permits.isThrottled() ? ", or less while writers keep the node saturated" : "");
         return new OverloadedException(
                 prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
     }

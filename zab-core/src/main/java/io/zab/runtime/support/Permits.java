@@ -1,10 +1,13 @@
 package io.zab.runtime.support;
 
 import io.zab.MountHost;
+import io.zab.Timeouts;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the number and total size of outstanding requests. This is the node's backpressure: it bounds every queue that
@@ -21,12 +24,20 @@ public final class Permits {
     private final AtomicInteger control = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    private final ReentrantLock lock = new ReentrantLock(true);
+    private final Throttle throttle;
+    /** It is not fair, so that the apply thread need not queue behind all woken writers to release permits. */
+    private final ReentrantLock lock = new ReentrantLock();
+
     private final Condition capacityAvailable = lock.newCondition();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean closed;
 
     public Permits(int requestsMax, long bytesMax) {
+        this(requestsMax, bytesMax, Timeouts.defaults().followerTimeout(), System::nanoTime);
+    }
+
+    public Permits(int requestsMax, long bytesMax, Duration followerTimeout, LongSupplier clock) {
+        this.throttle = new Throttle(followerTimeout, clock);
         this.requestsMax = requestsMax;
         this.bytesMax = bytesMax;
     }
@@ -40,6 +51,11 @@ public final class Permits {
 
     /** Takes a permit if one is available. */
     public boolean tryTake(int size, boolean local) {
+        return !isWithheld(local) && tryTakeUnthrottled(size, local);
+    }
+
+    /** Like {@link #tryTake}, up to the full limit. */
+    public boolean tryTakeUnthrottled(int size, boolean local) {
         if (tryAcquire(size, local)) {
             return true;
         }
@@ -52,13 +68,13 @@ public final class Permits {
 
     /** Returns whether a proposal of this size would get a permit now. */
     public boolean isAvailable(int size) {
-        return requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
+        return !isWithheld(false) && requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
     }
 
     /**
      * Takes a permit of the control lane, which no other request can use up.
      *
-     * @param reserve how far this caller may exceed {@link MountHost#CONTROL_PERMITS}
+     * @param reserve how far this caller may exceed {@link MountHost#CONTROL_PERMITS}; negative to stay below it
      */
     public boolean tryTakeControl(int reserve) {
         int limit = MountHost.CONTROL_PERMITS + reserve;
@@ -67,6 +83,19 @@ public final class Permits {
 
     public void releaseControl(int count) {
         control.addAndGet(-count);
+    }
+
+    /** Notes an operation that a long queue would harm; see {@link Throttle}. */
+    public void onUrgent() {
+        throttle.onUrgent();
+    }
+
+    public boolean isThrottled() {
+        return throttle.isActive();
+    }
+
+    private boolean isWithheld(boolean local) {
+        return !local && throttle.isActive() && throttle.refuses(requests.get(), bytes.get());
     }
 
     private boolean tryAcquire(int size, boolean local) {
@@ -79,6 +108,9 @@ public final class Permits {
             bytes.addAndGet(-size);
         }
         taken.decrementAndGet();
+        if (!local) {
+            throttle.onFull();
+        }
         return false;
     }
 
@@ -96,7 +128,7 @@ public final class Permits {
             // Register before checking again, so that any later release sees the waiter.
             waiting.incrementAndGet();
             while (!closed) {
-                if (tryAcquire(size, local)) {
+                if (!isWithheld(local) && tryAcquire(size, local)) {
                     return true;
                 }
                 long left = untilNanos - System.nanoTime();
@@ -116,6 +148,7 @@ public final class Permits {
      * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
      */
     public void release(int count, long size, int local) {
+        throttle.onCompleted(count);
         requests.addAndGet(-count);
         localReads.addAndGet(-local);
         bytes.addAndGet(-size);

@@ -54,6 +54,16 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     /** Nothing depends on this limit. It bounds the harm of a missed wake-up. */
     private static final long SLEEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Alarms get a turn after this many events, so that a stream of failed requests cannot stop the lease's renewal. */
+    private static final int EVENTS_PER_POLL = 64;
+    /**
+     * A rejected write fails in its caller's thread, or rejections would crowd out the other callbacks. One in this many
+     * takes the usual way, so that a stage which retries at once cannot overflow its stack.
+     */
+    private static final int DEFERRED_REJECTION_EVERY = 32;
+
+    private static final ThreadLocal<int[]> REJECTIONS = ThreadLocal.withInitial(() -> new int[1]);
+
     /** Passes records through undecoded, so that the state machine can refuse a malformed one instead of stopping. */
     private static final Codec<byte[]> RAW = new Codec<>() {
         @Override
@@ -158,21 +168,27 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
-        forward(host().propose(record, ReplicatedState.versionOf(record), deadline, lane), completion);
+        CompletableFuture<?> future = host().propose(record, ReplicatedState.versionOf(record), deadline, lane);
+        OverloadedException overload = lane == MountHost.Lane.DIRECT_WAITING ? overloadOf(future) : null;
+        if (overload != null && ++REJECTIONS.get()[0] % DEFERRED_REJECTION_EVERY != 0) {
+            throw overload;
+        }
+        forward(future, completion);
+    }
+
+    /** The node reports such a rejection before {@code propose} returns. */
+    private static @Nullable OverloadedException overloadOf(CompletableFuture<?> future) {
+        return future.isCompletedExceptionally()
+                        && future.handle((result, failure) -> failure).join() instanceof OverloadedException overload
+                ? overload
+                : null;
     }
 
     @Override
     public boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
-        boolean waits = waitsForRoom();
-        if (waits && !host().hasRoom(record.length)) {
-            return false;
-        }
         CompletableFuture<?> future =
-                host().propose(record, ReplicatedState.versionOf(record), deadline, MountHost.Lane.DIRECT);
-        // Another thread may have taken the last permit. Such a rejection is reported before propose returns.
-        if (waits
-                && future.handle((result, failure) -> failure instanceof OverloadedException)
-                        .getNow(false)) {
+                host().propose(record, ReplicatedState.versionOf(record), deadline, MountHost.Lane.PRIORITY);
+        if (waitsForRoom() && overloadOf(future) != null) {
             return false;
         }
         forward(future, completion);
@@ -279,7 +295,12 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     }
 
     private void drainInbox() {
-        for (Runnable event = inbox.poll(); event != null; event = inbox.poll()) {
+        runEvents(Integer.MAX_VALUE);
+    }
+
+    private void runEvents(int limit) {
+        Runnable event;
+        for (int count = 0; count < limit && (event = inbox.poll()) != null; count++) {
             runLocked(event);
         }
     }
@@ -307,7 +328,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     private void runTimer() {
         while (!stopped) {
-            drainInbox();
+            runEvents(EVENTS_PER_POLL);
             woken = false;
             long wait = 0;
             try {

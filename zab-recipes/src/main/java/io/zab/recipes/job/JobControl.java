@@ -12,6 +12,11 @@ public interface JobControl {
     /** Reads the job's status linearizably; empty if the cluster knows no job with this name. */
     CompletableFuture<Optional<JobStatus>> status();
 
+    /** Like {@link #status()}, but returns this node's copy at once. It needs no quorum and may be stale. */
+    default Optional<JobStatus> localStatus() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no local status");
+    }
+
     /**
      * Asks for one extra run, even if the job is paused. It starts after the run in progress, if there is one. Several
      * requests before it starts give one run.

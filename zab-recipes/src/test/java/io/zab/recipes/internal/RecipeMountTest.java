@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.MountHost;
 import io.zab.NodeStatus;
+import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Timeouts;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,7 @@ class RecipeMountTest {
     /** A leader that has just heard from peers 2 and 3, of which only peer 2 follows it. */
     private static final class FakeHost implements MountHost {
         final CompletableFuture<Zxid> barrier = new CompletableFuture<>();
+        boolean full;
 
         @Override
         public ZabNode node() {
@@ -94,7 +97,7 @@ class RecipeMountTest {
 
         @Override
         public CompletableFuture<Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
-            return new CompletableFuture<>();
+            return full ? CompletableFuture.failedFuture(new OverloadedException("full")) : new CompletableFuture<>();
         }
 
         @Override
@@ -117,6 +120,49 @@ class RecipeMountTest {
         recipes.onStart(new FakeHost());
         assertThat(recipes.isReachable(2)).isTrue();
         assertThat(recipes.isReachable(3)).isFalse();
+    }
+
+    private RecipeClient startFull() {
+        FakeHost host = new FakeHost();
+        host.full = true;
+        recipes.onStart(host);
+        return recipes.engine().client();
+    }
+
+    @Test
+    void alarmRunsDuringAStreamOfRejections() throws Exception {
+        RecipeClient client = startFull();
+        CompletableFuture<Boolean> alarmCameFirst = new CompletableFuture<>();
+        recipes.propose(new byte[1], MountHost.Lane.DIRECT, Duration.ofDays(1), (result, failure) -> {
+            client.scheduler().after(0, () -> alarmCameFirst.complete(true));
+            proposeRepeatedly(1_000, () -> alarmCameFirst.complete(false));
+        });
+        assertThat(alarmCameFirst.get()).isTrue();
+    }
+
+    private void proposeRepeatedly(int times, Runnable then) {
+        if (times == 0) {
+            then.run();
+        } else {
+            recipes.propose(
+                    new byte[1],
+                    MountHost.Lane.DIRECT,
+                    Duration.ofDays(1),
+                    (result, failure) -> proposeRepeatedly(times - 1, then));
+        }
+    }
+
+    @Test
+    void mostRejectedWritesNeedNeitherTheMonitorNorACallbackThread() throws Exception {
+        var writes = Stream.generate(() -> recipes.engine().counter("c").addAndGet(1))
+                .limit(320);
+        synchronized (startFull()) {
+            var failed = CompletableFuture.supplyAsync(
+                    () -> writes.filter(CompletableFuture::isCompletedExceptionally)
+                            .count(),
+                    task -> new Thread(task).start());
+            assertThat(failed.get(30, TimeUnit.SECONDS)).isEqualTo(310);
+        }
     }
 
     /** The protocol thread delivers a result if its deadline passes while the apply thread still has it in a batch. */

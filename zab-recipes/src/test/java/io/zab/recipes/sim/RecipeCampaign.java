@@ -41,7 +41,7 @@ public final class RecipeCampaign {
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
             + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]"
-            + " [--membership] [--upgrade]";
+            + " [--membership] [--upgrade] [--saturated]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
@@ -49,6 +49,7 @@ public final class RecipeCampaign {
     private int leases = 12;
     private boolean membership;
     private boolean upgrade;
+    private boolean saturated;
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -92,6 +93,7 @@ public final class RecipeCampaign {
                 case "trace" -> trace = true;
                 case "membership" -> membership = true;
                 case "upgrade" -> upgrade = true;
+                case "saturated" -> saturated = true;
                 default -> plan = plan.with(option[0], value);
             }
         }
@@ -130,6 +132,9 @@ public final class RecipeCampaign {
         Options options = membership
                 ? Options.withMembership(plan.seed(), plan.peers(), plan.steps(), load, setup)
                 : new Options(plan.seed(), peers, plan.steps(), load, setup);
+        if (saturated) {
+            recipes.saturateDuringTheFaults();
+        }
         if (upgrade) {
             recipes.upgradeDuringTheFaults();
         }
@@ -156,7 +161,8 @@ public final class RecipeCampaign {
 
     String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
-                + " --leases=" + leases + (membership ? " --membership" : "") + (upgrade ? " --upgrade" : "");
+                + " --leases=" + leases + (membership ? " --membership" : "") + (upgrade ? " --upgrade" : "")
+                + (saturated ? " --saturated" : "");
     }
 
     Map<Activity, Long> counts() {

@@ -71,6 +71,7 @@ final class RecipeRun implements Workload {
     private boolean fastRelease;
     private boolean fillsLog;
     private boolean upgrades;
+    private boolean saturated;
     private Violation violation;
 
     /** @param leases the least duration of the faults */
@@ -200,6 +201,16 @@ final class RecipeRun implements Workload {
     /** Makes the mount start at version 1, so that nodes restore snapshots of older formats before each upgrade. */
     void upgradeDuringTheFaults() {
         upgrades = true;
+    }
+
+    /** Makes the nodes reject all ordinary writes during the faults, and some priority commands. */
+    void saturateDuringTheFaults() {
+        saturated = true;
+    }
+
+    boolean rejects(MountHost.Lane lane) {
+        boolean ordinary = lane == MountHost.Lane.DIRECT || lane == MountHost.Lane.DIRECT_WAITING;
+        return saturated && isLoaded() && lane != MountHost.Lane.CONTROL && (ordinary || oneIn(10));
     }
 
     int activeVersion() {

@@ -67,6 +67,13 @@ class RecipeSimulationTest {
     }
 
     @Test
+    @Tag("long")
+    void locksAndJobsWorkOnSaturatedNodes() throws InterruptedException {
+        assertPasses("--saturated", "--seeds=1..15", "--peers=3", "--leases=5");
+        assertExercised(Activity.GRANTS, Activity.LOST_HOLDS, Activity.JOB_RUNS, Activity.INTERRUPTED_JOB_RUNS);
+    }
+
+    @Test
     void replayLineRepeatsTheRun() throws InterruptedException {
         Plan plan = Plan.of(5).peers(2);
         Simulation original = campaign.simulation(plan, null, 1);

@@ -4,6 +4,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
 import io.zab.ResultLostException;
 import io.zab.Snapshot;
 import io.zab.Transaction;
@@ -193,6 +194,10 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        if (run.rejects(lane)) {
+            post(() -> completion.complete(null, new OverloadedException("the node is saturated")));
+            return;
+        }
         leaseBound.onPropose(record);
         host.propose(
                 record,

@@ -96,7 +96,8 @@ public final class Claims {
     }
 
     void flush() {
-        Lease lease = unsent.isEmpty() ? null : client.session().usableLease();
+        Lease lease =
+                unsent.isEmpty() || retryScheduled ? null : client.session().usableLease();
         if (lease != null && !client.announcer().announce(lease.session())) {
             return;
         }

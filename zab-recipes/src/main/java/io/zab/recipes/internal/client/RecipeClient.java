@@ -230,7 +230,7 @@ public final class RecipeClient {
         if (rejection != null) {
             return ZabFuture.failed(rejection);
         }
-        begin.accept((result, failure) -> future.decide(() -> {
+        RecipeHost.Completion completion = (result, failure) -> future.decide(() -> {
             uncountOperation();
             if (failure != null) {
                 future.completeExceptionally(failure);
@@ -239,8 +239,23 @@ public final class RecipeClient {
             } else {
                 future.complete(mapping.apply(Objects.requireNonNull(result)));
             }
-        }));
+        });
+        try {
+            begin.accept(completion);
+        } catch (OverloadedException e) {
+            uncountOperation();
+            return ZabFuture.failed(e);
+        }
         return future;
+    }
+
+    /** Like {@link #proposeOrWait}, for a record that bulk writes must not shut out, such as an acknowledgement. */
+    public void proposeWithPriority(byte[] record, RecipeHost.Completion completion) {
+        int version = ReplicatedState.versionOf(record);
+        boolean open = version == 1 || (version == 3 ? version3 : version2).isOpen();
+        if (!open || !tryPropose(record, completion)) {
+            proposeOrWait(record, completion);
+        }
     }
 
     /**
@@ -288,7 +303,7 @@ public final class RecipeClient {
 
     // ---- For the recipes' clients
 
-    /** Proposes a record like any write of the application; see {@link RecipeHost#tryPropose}. */
+    /** Proposes a record with the default deadline; see {@link RecipeHost#tryPropose}. */
     public boolean tryPropose(byte[] record, RecipeHost.Completion completion) {
         return host.tryPropose(record, settings().proposeTimeout(), completion);
     }

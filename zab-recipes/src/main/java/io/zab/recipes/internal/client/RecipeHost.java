@@ -52,15 +52,20 @@ public interface RecipeHost {
         return Set.of();
     }
 
-    /** Proposes a record. Records are applied in the order of these calls. */
+    /**
+     * Proposes a record. Records are applied in the order of these calls.
+     *
+     * @throws io.zab.OverloadedException only on the waiting lane, instead of calling the completion. So use that lane
+     *     only to begin a {@link RecipeClient#operation}
+     */
     void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);
 
     /**
-     * Like {@link #propose} on the direct lane, but proposes nothing and returns false if the node {@linkplain
+     * Like {@link #propose} on the priority lane, but proposes nothing and returns false if the node {@linkplain
      * #waitsForRoom waits for room} and has none.
      */
     default boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
-        propose(record, MountHost.Lane.DIRECT, deadline, completion);
+        propose(record, MountHost.Lane.PRIORITY, deadline, completion);
         return true;
     }
 

@@ -11,10 +11,13 @@ import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +32,9 @@ final class Registrations implements StateListener {
     private final RecipeClient client;
     private final ConfigState store;
     private final Set<Key> keys = new LinkedHashSet<>();
+    /** The open registrations of each key, oldest first. */
+    private final Map<String, List<Key>> byKey = new TreeMap<>();
+
     private long count;
 
     Registrations(RecipeClient client, ConfigState store) {
@@ -43,6 +49,7 @@ final class Registrations implements StateListener {
             // The random process id tells this registration from those of the peer's earlier processes.
             Key added = new Key(client.settings().processId() + ++count, key, value);
             keys.add(added);
+            byKey.computeIfAbsent(key, any -> new ArrayList<>(1)).add(added);
             added.write();
             return added;
         }
@@ -136,6 +143,7 @@ final class Registrations implements StateListener {
             if (!keys.remove(this)) {
                 return;
             }
+            byKey.computeIfPresent(key, (any, open) -> open.remove(this) && open.isEmpty() ? null : open);
             registered.fail(why);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
@@ -148,8 +156,7 @@ final class Registrations implements StateListener {
             if (client.isClosed() || !isWritten()) {
                 return;
             }
-            keys.stream()
-                    .filter(other -> other.key.equals(key))
+            byKey.getOrDefault(key, List.of()).stream()
                     .reduce((earlier, later) -> later)
                     .filter(latest -> latest.id - id < 0)
                     .ifPresent(Key::rewrite);

@@ -140,13 +140,14 @@ final class Watches implements StateListener {
             if (isClosed()) {
                 return;
             }
-            client.host().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
-                if (failure == null) {
-                    begin();
-                } else {
-                    client.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
-                }
-            });
+            client.host()
+                    .readBarrier(MountHost.Lane.PRIORITY, client.settings().proposeTimeout(), (reached, failure) -> {
+                        if (failure == null) {
+                            begin();
+                        } else {
+                            client.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
+                        }
+                    });
         }
 
         void begin() {

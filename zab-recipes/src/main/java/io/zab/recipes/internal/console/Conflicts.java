@@ -3,9 +3,7 @@ package io.zab.recipes.internal.console;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
-import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.internal.state.Refusal;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +19,7 @@ public final class Conflicts {
         Engine engine = Engine.of(zab);
         return engine.client()
                 .callLocked(() -> Optional.ofNullable(checkNamespace(engine.client()))
-                        .or(() -> engine.jobs().all().stream()
-                                .map(RunnerClient::conflictSinceStart)
-                                .filter(Objects::nonNull)
-                                .findFirst())
+                        .or(engine.jobs()::conflictSinceStart)
                         .map(Refusal::message));
     }
 

@@ -40,6 +40,11 @@ public class ControlHandle implements JobControl {
     }
 
     @Override
+    public Optional<JobStatus> localStatus() {
+        return client.callLocked(() -> Optional.ofNullable(jobs.state.status(name, namespace)));
+    }
+
+    @Override
     public CompletableFuture<Void> trigger() {
         return control(Action.TRIGGER, true);
     }

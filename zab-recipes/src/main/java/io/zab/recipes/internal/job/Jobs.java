@@ -5,6 +5,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SharedClock;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
@@ -14,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +28,8 @@ public final class Jobs implements StateListener, SharedClock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CONFLICT_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record Deferred(List<Runnable> actions, Scheduler.Alarm deadline) {}
 
     final RecipeClient client;
     final JobState state;
@@ -34,7 +38,8 @@ public final class Jobs implements StateListener, SharedClock {
     final Set<ForcedRelease> releases = new LinkedHashSet<>();
 
     private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
-    private final Map<String, List<Runnable>> deferred = new LinkedHashMap<>();
+    private final Set<RunnerClient> neverJoined = new LinkedHashSet<>();
+    private final Map<String, Deferred> deferred = new LinkedHashMap<>();
     /** The jobs that belong to another application, and when to log that again. */
     private final Map<String, Long> nextConflictErrorAt = new LinkedHashMap<>();
 
@@ -45,7 +50,7 @@ public final class Jobs implements StateListener, SharedClock {
         this.client = client;
         this.state = state;
         this.slots = new Slots(client.scheduler());
-        this.clock = new VoterClock(client, state, () -> all().forEach(RunnerClient::onClockMeasured));
+        this.clock = new VoterClock(client, state, () -> all().forEach(RunnerClient::advance));
         client.observe(this);
     }
 
@@ -61,7 +66,21 @@ public final class Jobs implements StateListener, SharedClock {
                 .findFirst()
                 .ifPresent(first -> checkSecondRunner(first, runner));
         runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
+        neverJoined.add(runner);
         runner.advance();
+    }
+
+    void onJoined(RunnerClient runner) {
+        neverJoined.remove(runner);
+        checkDeferredSoon(runner.name);
+    }
+
+    /** Returns a conflict with a job's owner that has kept a runner out since its start. */
+    public Optional<Refusal> conflictSinceStart() {
+        return neverJoined.stream()
+                .map(RunnerClient::conflict)
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
@@ -94,6 +113,7 @@ public final class Jobs implements StateListener, SharedClock {
             return ofJob.isEmpty() ? null : ofJob;
         });
         slots.forget(runner);
+        neverJoined.remove(runner);
         stopClockIfUnused();
     }
 
@@ -121,29 +141,37 @@ public final class Jobs implements StateListener, SharedClock {
      * run} finds the job. The actions for one job keep their order.
      */
     void afterJoins(String name, long untilNanos, Runnable action) {
-        List<Runnable> earlier = deferred.get(name);
+        Deferred earlier = deferred.get(name);
         if (earlier != null) {
-            earlier.add(action);
+            earlier.actions().add(action);
+        } else if (awaitsJoin(name)) {
+            Scheduler.Alarm deadline = client.scheduler().at(untilNanos, () -> runDeferred(name));
+            deferred.put(name, new Deferred(new ArrayList<>(List.of(action)), deadline));
         } else {
-            deferred.put(name, new ArrayList<>(List.of(action)));
-            pollJoins(name, untilNanos);
+            action.run();
         }
     }
 
-    private void pollJoins(String name, long untilNanos) {
-        if (client.scheduler().now() < untilNanos
-                && !nextConflictErrorAt.containsKey(name)
-                && runners.getOrDefault(name, List.of()).stream().anyMatch(RunnerClient::isJoining)) {
-            client.scheduler().after(POLL_NANOS, () -> pollJoins(name, untilNanos));
-        } else {
-            runDeferred(name);
+    private boolean awaitsJoin(String name) {
+        return !nextConflictErrorAt.containsKey(name)
+                && runners.getOrDefault(name, List.of()).stream().anyMatch(RunnerClient::isJoining);
+    }
+
+    void checkDeferredSoon(String name) {
+        if (deferred.containsKey(name)) {
+            client.scheduler().after(0, () -> {
+                if (!awaitsJoin(name)) {
+                    runDeferred(name);
+                }
+            });
         }
     }
 
     private void runDeferred(String name) {
-        List<Runnable> actions = deferred.remove(name);
-        if (actions != null) {
-            actions.forEach(Runnable::run);
+        Deferred due = deferred.remove(name);
+        if (due != null) {
+            due.deadline().cancel();
+            due.actions().forEach(Runnable::run);
         }
     }
 
@@ -153,6 +181,7 @@ public final class Jobs implements StateListener, SharedClock {
             warnOfDelay(name, String.valueOf(cause.getMessage()));
         } else if (now >= nextConflictErrorAt.getOrDefault(name, now)) {
             nextConflictErrorAt.put(name, now + CONFLICT_GAP_NANOS);
+            checkDeferredSoon(name);
             LOG.error("This node does not run {}. {}", JobState.named(name), cause.getMessage());
         }
     }

@@ -130,7 +130,7 @@ final class RunSupervisor {
         if (client.isClosed()) {
             // The outbox has stopped, but a closing node still accepts proposals.
             client.host()
-                    .propose(record, MountHost.Lane.DIRECT, client.settings().lease(), (result, failure) -> {});
+                    .propose(record, MountHost.Lane.PRIORITY, client.settings().lease(), (result, failure) -> {});
             waiter.done(null);
         } else {
             client.outbox().send(record, waiter);

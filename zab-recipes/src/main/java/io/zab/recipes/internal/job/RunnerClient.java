@@ -90,11 +90,12 @@ public final class RunnerClient extends Claim implements JobRunner {
     private Step step = Step.NONE;
     private Scheduler.@Nullable Alarm alarm;
     private Scheduler.@Nullable Alarm stopAlarm;
-    private boolean everJoined;
     private long notBefore;
     private long replanNotBefore;
     /** The job's revision whose next occurrence this runner has confirmed. */
     private long confirmed = -1;
+    /** The time of that confirmation. If the clocks are set back before it, an earlier occurrence may be next. */
+    private long confirmedAt;
     /** The number of outcomes that have been sent but not recorded. */
     private int finishing;
 
@@ -128,14 +129,10 @@ public final class RunnerClient extends Claim implements JobRunner {
         return membership == Membership.ABSENT && mode == Mode.SERVING;
     }
 
-    /** Returns the conflict with the job's owner that has kept this runner out since its start, or null. */
-    public @Nullable Refusal conflictSinceStart() {
-        return everJoined || !isServing() ? null : jobs.state.checkOwner(name, schedule, client.application());
-    }
-
-    void onClockMeasured() {
-        confirmed = -1;
-        advance();
+    /** Returns the conflict with the job's owner that keeps this runner out, or null. */
+    @Nullable
+    Refusal conflict() {
+        return !isServing() ? null : jobs.state.checkOwner(name, schedule, client.application());
     }
 
     /** Takes the next step, if one is due. It may be called at any time. */
@@ -196,8 +193,10 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     @Override
     protected void refresh() {
-        membership = Membership.JOINED;
-        everJoined = true;
+        if (membership != Membership.JOINED) {
+            membership = Membership.JOINED;
+            jobs.onJoined(this);
+        }
         jobs.clock.start();
         supervisor.follow(job(), claimId(), lease());
         if (step == Step.JOINING) {
@@ -275,7 +274,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         } else if (!agenda.paused()) {
             long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, jobs.state.placeOf(claimId()));
             long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
-            if (wait > 0 && confirmed == job.revision() && schedule.equals(agenda.schedule())) {
+            if (wait > 0 && confirmed == job.revision() && confirmedAt <= now && schedule.equals(agenda.schedule())) {
                 alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
             } else {
                 consultSchedule(job, () -> occurrences.decide(job, now), decision -> onDecision(job, now, decision));
@@ -339,6 +338,7 @@ public final class RunnerClient extends Claim implements JobRunner {
                     job);
         } else if (planned && decision.next() == agenda.next()) {
             confirmed = job.revision();
+            confirmedAt = decidedAt;
             endStep(0);
         } else if (planned
                 && agenda.next() != JobRow.NEVER
@@ -360,7 +360,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     private void propose(byte[] record, JobRow basis) {
         step = Step.PROPOSING;
         supervisor.setStarting(claimId());
-        client.host().propose(record, MountHost.Lane.DIRECT, RecipeHost.NEVER, (result, failure) -> {
+        client.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {
             if (failure == null) {
                 supervisor.setStarting(ClaimId.NONE);
             }
@@ -442,6 +442,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             return;
         }
         mode = Mode.STOPPING;
+        jobs.checkDeferredSoon(name);
         if (stopAlarm != null) {
             stopAlarm.cancel();
         }

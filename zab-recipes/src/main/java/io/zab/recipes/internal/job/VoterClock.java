@@ -28,6 +28,9 @@ final class VoterClock {
     /** Clocks that differ by no more than this count as equal. */
     private static final long TOLERANCE_MILLIS = 250;
 
+    /** A smaller correction is not worth waking every runner. */
+    private static final long CHANGE_MILLIS = 20;
+
     private static final long JUMP_MILLIS = 1_000;
     private static final long WARN_MILLIS = 5_000;
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -59,6 +62,9 @@ final class VoterClock {
     private long rounds;
     private boolean known;
     private long offset;
+    /** The offset of {@link #now} at the last call of {@link #onChange}. */
+    private long announcedOffset;
+
     private long ownOffset;
     private long measuredAt;
     private long repeatAfter;
@@ -67,7 +73,7 @@ final class VoterClock {
     private boolean reporting;
     private boolean askedAgain;
 
-    /** @param onChange called after each measurement */
+    /** @param onChange called after the first measurement, and after each that changes the time */
     VoterClock(RecipeClient client, JobState jobs, Runnable onChange) {
         this.client = client;
         this.jobs = jobs;
@@ -195,12 +201,17 @@ final class VoterClock {
         backOff = precise ? REPEAT_MIN_MILLIS : Math.min(REPEAT_MAX_MILLIS, 2 * backOff);
         measuredAt = steadyMillis();
         lastSamples = ending.samples;
+        long change = now() - measuredAt - announcedOffset;
+        boolean first = !known;
         known = true;
         round = null;
         if (precise) {
             warnIfOwnClockIsWrong();
         }
-        onChange.run();
+        if (first || Math.abs(change) > CHANGE_MILLIS) {
+            announcedOffset += change;
+            onChange.run();
+        }
         return true;
     }
 

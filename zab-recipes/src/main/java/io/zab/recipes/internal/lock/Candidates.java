@@ -28,6 +28,7 @@ public final class Candidates implements StateListener {
 
     private final RecipeClient client;
     private final Set<Candidate> running = ConcurrentHashMap.newKeySet();
+    private int pruneAtSize;
 
     public Candidates(RecipeClient client) {
         this.client = client;
@@ -39,7 +40,11 @@ public final class Candidates implements StateListener {
             client.requireOpen();
             Candidate candidate = new Candidate(requests, task);
             candidate.thread.start();
-            running.removeIf(each -> !each.thread.isAlive());
+            // Pruning only when the set has doubled keeps the cost per start constant.
+            if (running.size() >= pruneAtSize) {
+                running.removeIf(each -> !each.thread.isAlive());
+                pruneAtSize = 2 * running.size();
+            }
             running.add(candidate);
             return candidate;
         }

@@ -69,7 +69,7 @@ final class ForcedReleases implements StateListener {
     CompletableFuture<Boolean> release(Kind kind, String name, long token) {
         byte[] record = locks.extension().encode(new LockExtension.Command.Revoke(kind, name, token));
         return client.operation(
-                completion -> client.proposeOrWait(record, (result, failure) -> {
+                completion -> client.proposeWithPriority(record, (result, failure) -> {
                     if (Boolean.TRUE.equals(result)) {
                         new Pending(kind.named(name), locks.holdersWith(name, token), completion).poll();
                     } else {

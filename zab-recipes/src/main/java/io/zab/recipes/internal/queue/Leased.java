@@ -69,9 +69,7 @@ class Leased<T> implements Delivery<T> {
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
-        byte[] record = queue.nack(id, token, nanos, cause);
-        return queue.client.operation(
-                completion -> queue.client.proposeOrWait(record, completion), Boolean.class::cast);
+        return submit(queue.nack(id, token, nanos, cause));
     }
 
     @Override
@@ -81,7 +79,12 @@ class Leased<T> implements Delivery<T> {
     }
 
     private CompletableFuture<Boolean> submit(@Nullable Refusal refusal, QueueCommand command) {
-        return queue.client.submit(refusal, queue.queues, command, Boolean.class::cast);
+        return refusal != null ? ZabFuture.failed(refusal.toException()) : submit(queue.queues.encode(command));
+    }
+
+    private CompletableFuture<Boolean> submit(byte[] record) {
+        return queue.client.operation(
+                completion -> queue.client.proposeWithPriority(record, completion), Boolean.class::cast);
     }
 
     @Override

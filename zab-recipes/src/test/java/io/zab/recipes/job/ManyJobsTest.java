@@ -1,0 +1,64 @@
+package io.zab.recipes.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.recipes.internal.ScriptedCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Counts the work per job that thousands of jobs would multiply. */
+class ManyJobsTest {
+    private static final Schedule DAILY = Schedule.every(Duration.ofDays(1));
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final ScriptedJob job = new ScriptedJob(cluster);
+    private int scheduleCalls;
+
+    private final Schedule counting = new Schedule() {
+        @Override
+        public Optional<Instant> next(Instant after) {
+            scheduleCalls++;
+            return DAILY.next(after);
+        }
+
+        @Override
+        public String description() {
+            return DAILY.description();
+        }
+    };
+
+    @Test
+    void measuringTheClocksAgainDoesNotConsultIdleJobs() {
+        job.deployEverywhere(counting, JobOptions.defaults());
+        job.advanceTo(2);
+        int records = cluster.logSize();
+        scheduleCalls = 0;
+
+        cluster.node(2).skew = Duration.ofHours(1);
+        job.advanceTo(10);
+
+        assertThat(cluster.logSize()).isGreaterThan(records);
+        assertThat(scheduleCalls).isZero();
+    }
+
+    @Test
+    void callThatAwaitsAJoinContinuesWithoutPolling() {
+        job.deploy(2, DAILY, JobOptions.defaults());
+        var status = cluster.zab(2).jobControl(ScriptedJob.NAME).status();
+        cluster.run();
+
+        assertThat(status.getNow(Optional.empty())).isPresent();
+    }
+
+    @Test
+    void localStatusNeedsNoQuorum() {
+        job.deploy(1, DAILY, JobOptions.defaults());
+        cluster.run();
+        cluster.node(1).connected = false;
+
+        assertThat(job.control().localStatus().map(JobStatus::schedule)).contains(DAILY.description());
+        assertThat(cluster.zab(1).jobControl("other").localStatus()).isEmpty();
+    }
+}
