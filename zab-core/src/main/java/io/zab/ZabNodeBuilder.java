@@ -357,11 +357,15 @@ public final class ZabNodeBuilder {
      * Limits this node's outstanding requests, to provide backpressure. The defaults are 16,384 requests and 64 MiB, or
      * less if the {@link #memoryBudget} is small.
      *
-     * <p>Limits set here are never reduced. If {@code memoryBudget} is set too, they must fit into it. Otherwise they
+     * <p>The heap's size does not reduce these limits. If {@code memoryBudget} is set, they must fit. Otherwise they
      * replace the default limits, and the other buffers keep their sizes.
      *
      * <p>A request over the limit fails with {@link OverloadedException}, unless {@link #waitForRoom} is set. Local
      * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
+     *
+     * <p>Once writers have exceeded the limit of a node with sessions, locks or jobs, it admits only what it completes in
+     * an eighth of the follower timeout, but at least 1,024 requests or 4 MiB. The full limit returns when no request has
+     * been refused for two follower timeouts.
      *
      * @param requests the maximum number of proposals and linearizable reads together, from 1 to 1,048,576
      * @param bytes the maximum total size of their payloads; at least {@link #payloadBytesMax}

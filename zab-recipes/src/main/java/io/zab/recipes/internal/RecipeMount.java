@@ -225,6 +225,11 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     }
 
     @Override
+    public void dispatchInternal(Runnable task) {
+        callbacks.executeInternal(task);
+    }
+
+    @Override
     public StageExecutor stageExecutor() {
         return callbacks.stageExecutor();
     }

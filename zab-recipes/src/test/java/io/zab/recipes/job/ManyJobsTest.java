@@ -2,9 +2,13 @@ package io.zab.recipes.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.client.RecipeClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +54,35 @@ class ManyJobsTest {
         cluster.run();
 
         assertThat(status.getNow(Optional.empty())).isPresent();
+    }
+
+    @Test
+    void threadOfARunStartsWithoutHoldingUpTheLog() {
+        RecipeClient client = cluster.zab(1).client();
+        List<Boolean> underMonitor = new ArrayList<>();
+        JobOptions options = JobOptions.defaults().threadFactory(task -> new Thread(task) {
+            @Override
+            public synchronized void start() {
+                underMonitor.add(Thread.holdsLock(client));
+            }
+        });
+        cluster.zab(1)
+                .job("j", Schedule.fixedDelay(Duration.ofDays(1)), options)
+                .run(run -> {});
+        job.advanceTo(1);
+
+        assertThat(underMonitor).containsExactly(false);
+    }
+
+    @Test
+    void sessionOutlastsDueAlarmsThatTakeLongerThanItsLease() {
+        Hold hold = cluster.await(cluster.zab(2).lock("a").acquire());
+        for (int i = 0; i < 10_000; i++) {
+            cluster.zab(2).client().scheduler().after(0, () -> cluster.jump(Duration.ofMillis(1)));
+        }
+        cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
+
+        assertThat(hold.isValid()).isTrue();
     }
 
     @Test

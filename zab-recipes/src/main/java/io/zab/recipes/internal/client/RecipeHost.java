@@ -80,6 +80,11 @@ public interface RecipeHost {
     /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
     void dispatch(Runnable task);
 
+    /** Like {@link #dispatch}, for a short task of the recipes that must not wait for the application's callbacks. */
+    default void dispatchInternal(Runnable task) {
+        dispatch(task);
+    }
+
     /** Returns the executor for the future of a request that the calling thread makes. Any thread. */
     StageExecutor stageExecutor();
 

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The deadlines of one process, on its own monotonic clock. */
 public final class Scheduler {
@@ -36,6 +37,7 @@ public final class Scheduler {
             new TreeSet<>(Comparator.<Alarm>comparingLong(Alarm::at).thenComparingLong(alarm -> alarm.number));
     private final RecipeHost host;
     private final long origin;
+    private @Nullable Alarm urgent;
     private long scheduled;
     private long nextPoll = Long.MAX_VALUE;
 
@@ -63,6 +65,17 @@ public final class Scheduler {
         return at(now() + nanos, action);
     }
 
+    /** Like {@link #after}, but the latest such action overtakes the others that are due, which may be thousands. */
+    void urgentlyAfter(long nanos, Runnable action) {
+        urgent = after(nanos, action);
+    }
+
+    private Alarm takeNext(long now) {
+        return urgent != null && urgent.at <= now && alarms.remove(urgent)
+                ? urgent
+                : Objects.requireNonNull(alarms.pollFirst());
+    }
+
     /**
      * Runs the actions that are due, as many as fit into one slice. Returns the nanoseconds until the next call is
      * needed; {@link Long#MAX_VALUE} if no action is left.
@@ -75,7 +88,7 @@ public final class Scheduler {
                 if (now - began >= SLICE_NANOS) {
                     return PAUSE_NANOS;
                 }
-                Objects.requireNonNull(alarms.pollFirst()).action.run();
+                takeNext(now).action.run();
             }
         } finally {
             nextPoll = alarms.isEmpty() ? Long.MAX_VALUE : alarms.first().at;

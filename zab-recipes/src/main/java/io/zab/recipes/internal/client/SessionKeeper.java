@@ -167,7 +167,7 @@ public final class SessionKeeper {
     }
 
     private void scheduleRenewal(Attempt attempt) {
-        client.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, () -> {
+        client.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
             refresh();
             if (isCurrent(attempt) && !attempt.unlimited) {
                 renew(attempt);

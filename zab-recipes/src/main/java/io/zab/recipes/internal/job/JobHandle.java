@@ -48,7 +48,8 @@ public final class JobHandle extends ControlHandle implements Job {
                 "zab-recipes-" + client.settings().self() + "-" + JobState.named(name),
                 namespace.local(name),
                 task,
-                options.threadFactory().orElse(Thread::new));
+                options.threadFactory().orElse(Thread::new),
+                client.host()::dispatchInternal);
         return launchWith(threads);
     }
 

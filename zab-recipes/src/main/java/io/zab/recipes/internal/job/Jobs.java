@@ -67,7 +67,8 @@ public final class Jobs implements StateListener, SharedClock {
                 .ifPresent(first -> checkSecondRunner(first, runner));
         runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
         neverJoined.add(runner);
-        runner.advance();
+        // The timer thread sends the joins of a burst together, so that they share their disk writes.
+        client.scheduler().after(0, runner::advance);
     }
 
     void onJoined(RunnerClient runner) {

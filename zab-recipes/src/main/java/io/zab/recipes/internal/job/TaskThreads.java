@@ -3,6 +3,7 @@ package io.zab.recipes.internal.job;
 import io.zab.recipes.internal.client.Interrupts;
 import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.JobTask;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +14,13 @@ final class TaskThreads implements TaskStarter {
     private final String localName;
     private final JobTask task;
     private final ThreadFactory factory;
+    private final Executor launcher;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private volatile @Nullable Thread thread;
+    private volatile boolean interrupted;
 
-    TaskThreads(String threadName, String localName, JobTask task, ThreadFactory factory) {
+    TaskThreads(String threadName, String localName, JobTask task, ThreadFactory factory, Executor launcher) {
+        this.launcher = launcher;
         this.factory = factory;
         this.threadName = threadName;
         this.localName = localName;
@@ -25,6 +29,13 @@ final class TaskThreads implements TaskStarter {
 
     @Override
     public void launch(JobRun run, Consumer<@Nullable Throwable> onEnd) {
+        thread = null;
+        interrupted = false;
+        // Thread.start waits for the operating system. Hundreds of such waits would stall the apply thread.
+        launcher.execute(() -> start(run, onEnd));
+    }
+
+    private void start(JobRun run, Consumer<@Nullable Throwable> onEnd) {
         try {
             Thread started = factory.newThread(() -> onEnd.accept(perform(run)));
             started.setName(threadName);
@@ -43,6 +54,9 @@ final class TaskThreads implements TaskStarter {
             if (!run.isValid()) {
                 return new NotLaunchedException("the run was no longer valid");
             }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
             task.run(run instanceof ActiveRun active ? active.named(localName) : run);
             return null;
         } catch (Throwable t) {
@@ -52,6 +66,7 @@ final class TaskThreads implements TaskStarter {
 
     @Override
     public void interrupt() {
+        interrupted = true;
         Thread running = thread;
         if (running != null) {
             Interrupts.send(running);
