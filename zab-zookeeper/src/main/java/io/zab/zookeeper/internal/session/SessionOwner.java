@@ -45,6 +45,7 @@ public final class SessionOwner {
     private long lastEpoch;
     private long leaseStart;
     private long renewedAt;
+    private long renewedZxid;
     private long readyAt;
     /** No session is silent before this time on the {@link #serving} clock. */
     private long firstSilentAt = Long.MAX_VALUE;
@@ -138,6 +139,7 @@ public final class SessionOwner {
     public void renew(long startedAt) {
         if (state.sessions().suspicionOf(id) == 0 && startedAt - leaseStart >= 0) {
             leaseStart = startedAt;
+            renewedZxid = state.zxid();
             renewedAt = running.elapsed();
             suspectedSelf = false;
         }
@@ -223,7 +225,7 @@ public final class SessionOwner {
         if (owned.isEmpty() && outbox.size() == 0) {
             renewedAt = running.elapsed();
             suspectedSelf = false;
-        } else {
+        } else if (isRenewalDue()) {
             barriers.keepRunning();
         }
         barriers.startIfWanted();
@@ -250,6 +252,14 @@ public final class SessionOwner {
     /** Returns whether the last tick has left no timer that needs a tick within {@link Timing#idleTick}. */
     public boolean isIdle() {
         return epoch != 0 && owned.isEmpty() && outbox.size() == 0 && leader.isIdle();
+    }
+
+    /** Writes can delay a barrier, and the window must measure that, so each tick renews while there are any. */
+    private boolean isRenewalDue() {
+        return state.zxid() != renewedZxid
+                || !window.isEmpty()
+                || outbox.size() > 0
+                || host.nanoTime() - leaseStart + timing.tick() > timing.renewalGapMax(shortestTimeout);
     }
 
     private void scheduleCheck(OwnedSession session) {

@@ -18,7 +18,12 @@ public record Timing(long sessionMin, long sessionMax, long heartbeat, long foll
         return sessionTimeout / 4;
     }
 
-    /** Returns the time between two ticks. Each renews the lease. */
+    /** Returns the longest time between two renewals of the lease. Most of the lease remains for an election. */
+    long renewalGapMax(long sessionTimeout) {
+        return Math.min(lease(sessionTimeout) / 6, Math.min(lease(sessionMin), election()) / 2);
+    }
+
+    /** Returns the time between two ticks. */
     public long tick() {
         return Math.max(TICK_MIN, Math.min(heartbeat, sessionMin / 8));
     }

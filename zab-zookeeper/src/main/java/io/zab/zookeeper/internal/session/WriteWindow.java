@@ -36,6 +36,10 @@ public final class WriteWindow {
         return inFlight < size;
     }
 
+    boolean isEmpty() {
+        return inFlight == 0;
+    }
+
     public void add(int work) {
         inFlight += work;
         wasFull |= !isOpen();

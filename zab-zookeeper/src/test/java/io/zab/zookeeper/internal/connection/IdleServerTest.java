@@ -3,6 +3,7 @@ package io.zab.zookeeper.internal.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.zookeeper.internal.state.State;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the work which an idle server skips delays no timer. */
@@ -48,6 +49,27 @@ class IdleServerTest {
         node.elapse(3900);
 
         assertThat(client.closed).isFalse();
+    }
+
+    private int renewalsInTwoSeconds() {
+        AtomicInteger renewals = new AtomicInteger();
+        node.elapse(2000, () -> {
+            renewals.addAndGet(node.barriers.size());
+            node.passBarriers();
+        });
+        return renewals.get();
+    }
+
+    @Test
+    void leaseIsRenewedAtEachTickOnlyForWritesOrShortSessions() {
+        ScriptedSocket client = connect(10_000);
+        assertThat(renewalsInTwoSeconds()).isEqualTo(5);
+
+        client.send(ClientFrames.create(1, "/a", 0));
+        assertThat(renewalsInTwoSeconds()).isEqualTo(20);
+
+        connect(4000);
+        assertThat(renewalsInTwoSeconds()).isEqualTo(20);
     }
 
     @Test

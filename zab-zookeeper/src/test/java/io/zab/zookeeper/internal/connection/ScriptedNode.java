@@ -37,7 +37,7 @@ final class ScriptedNode implements Host {
     long capacity = Long.MAX_VALUE;
 
     private final Random random = new Random(1);
-    private final ArrayDeque<Consumer<Boolean>> barriers = new ArrayDeque<>();
+    final ArrayDeque<Consumer<Boolean>> barriers = new ArrayDeque<>();
     private final ArrayDeque<Runnable> blocking = new ArrayDeque<>();
     private long now;
     private long counter;
