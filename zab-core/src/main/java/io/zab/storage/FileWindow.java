@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A read-ahead buffer over a file. Each load allocates a new array that is never modified, so batches may keep a
- * reference to it.
+ * A read-ahead buffer over a file. A load overwrites the array unless {@link #array} has returned it, so batches may
+ * keep a reference to it.
  */
 final class FileWindow {
     private final DiskFile file;
@@ -15,6 +15,7 @@ final class FileWindow {
     private byte[] bytes = new byte[0];
     private long start;
     private int length;
+    private boolean shared;
 
     /** Creates a window that reads at least {@code preferred} bytes at a time. */
     FileWindow(DiskFile file, int preferred) {
@@ -32,9 +33,13 @@ final class FileWindow {
     int load(long position, int count) throws IOException {
         if (position < start || position + count > start + length) {
             long rest = Math.max(0, Math.min(file.size(), end) - position);
-            bytes = new byte[(int) Math.min(rest, Math.max(count, preferred))];
+            int wanted = (int) Math.min(rest, Math.max(count, preferred));
+            if (shared || bytes.length < wanted) {
+                bytes = new byte[wanted];
+                shared = false;
+            }
             start = position;
-            length = file.read(position, ByteBuffer.wrap(bytes));
+            length = file.read(position, ByteBuffer.wrap(bytes, 0, wanted));
         }
         return (int) Math.max(0, Math.min(count, start + length - position));
     }
@@ -63,7 +68,18 @@ final class FileWindow {
     }
 
     byte[] array() {
+        shared = true;
         return bytes;
+    }
+
+    /** Returns the array for use until the next load. */
+    byte[] peek() {
+        return bytes;
+    }
+
+    /** Lets the next load overwrite the array. No batch that was read from this window may be in use. */
+    void reclaim() {
+        shared = false;
     }
 
     /** Converts a loaded file position to an offset in {@link #array()}. */

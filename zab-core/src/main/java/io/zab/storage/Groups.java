@@ -17,7 +17,7 @@ final class Groups {
     static @Nullable GroupHeader headerAt(FileWindow window, long position, SegmentName segment) throws IOException {
         return window.load(position, GroupHeader.BYTES) < GroupHeader.BYTES
                 ? null
-                : GroupHeader.read(window.array(), window.offsetOf(position), segment);
+                : GroupHeader.read(window.peek(), window.offsetOf(position), segment);
     }
 
     /** Returns the offset of the first valid header at or after {@code from}, or -1 if there is none. */

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * zeros.
  */
 final class LogScan {
-    private static final int WINDOW_BYTES = 1024 * 1024;
+    /** G1 gives each array of 512 KiB or more its own regions, so a larger window would touch the whole heap. */
+    private static final int WINDOW_BYTES = 128 * 1024;
+
+    private static final int REUSED_BYTES_MAX = 16 * 1024 * 1024;
 
     private final Disk disk;
     private final Meta meta;
@@ -121,6 +124,12 @@ final class LogScan {
                 return;
             }
             SegmentChain.checkSlot(header, meta);
+            if (unproven.isEmpty()) {
+                // Loading up to the next header at once lets one array serve the whole segment.
+                window.reclaim();
+                long span = GroupHeader.align((long) GroupHeader.BYTES + header.length()) + GroupHeader.BYTES;
+                window.load(position, (int) Math.min(span, REUSED_BYTES_MAX));
+            }
             List<Groups.Placed> batches;
             try {
                 batches = Groups.read(segment.path(), window, position, header, stop == null ? header.last() : stop);

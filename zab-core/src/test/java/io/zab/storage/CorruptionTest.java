@@ -182,6 +182,23 @@ class CorruptionTest {
     }
 
     @Test
+    void unprovenGroupSurvivesTheScanOfALargeTornGroup() throws IOException {
+        CrashingDisk original = new CrashingDisk();
+        DiskStore store = open(original, 1 << 20);
+        promise(store, 1);
+        append(store, epoch(Zxid.NONE, 1));
+        append(store, batch(z(1, 0), 1, 100_000));
+        append(store, batch(z(1, 1), 1, 100_000));
+        CrashingDisk disk = original.afterKill();
+        disk.flip("log/" + disk.list("log").get(0), 150_000, 0x10);
+
+        open(disk).close();
+
+        assertThat(Inspection.of(disk).damages()).isEmpty();
+        assertThat(Inspection.of(disk).last()).isEqualTo(z(1, 1));
+    }
+
+    @Test
     void logTruncatedAtAnyByteKeepsCompleteGroups() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original, 1 << 20);

@@ -92,6 +92,25 @@ class TreeRulesTest {
     }
 
     @Test
+    void eachPartOfAMultiSeesTheCreatesBeforeIt() throws IOException {
+        client.succeed(Call.multi(
+                OpCode.multi,
+                List.of(
+                        create("/a", null, OPEN, 0),
+                        create("/a/s", null, OPEN, 2),
+                        create("/a/s", null, OPEN, 3),
+                        delete("/a/s0000000000"),
+                        create("/a/b", null, OPEN, 0),
+                        create("/a/b/c", null, OPEN, 0),
+                        create("/a/b/d", null, OPEN, 0))));
+        client.call(Call.multi(OpCode.multi, List.of(create("/e", null, OPEN, 0), create("/e", null, OPEN, 0))));
+
+        assertThat(List.of("/a/s0000000001", "/a/b/c", "/a/b/d")).allMatch(path -> tree().find(path) != null);
+        assertThat(tree().size()).isEqualTo(Tree.INITIAL.size() + 5);
+        StateChecks.checkSnapshot(server.machine.state());
+    }
+
+    @Test
     void textOutsideLatin1IsChargedTwoBytesPerCharacter() throws IOException {
         long empty = tree().index().bytes();
         client.succeed(create("/" + "é".repeat(100), null, List.of(new ACL(31, new Id("sasl", "é".repeat(100)))), 1));

@@ -75,12 +75,15 @@ public final class TreeFormat {
         ArrayDeque<Parent> open = new ArrayDeque<>();
         StringBuilder path = new StringBuilder();
         TreeIndex index = TreeIndex.EMPTY;
+        long plainBytes = 0;
         while (true) {
             JuteReader in = blocks.next();
             String name = in.readString();
             ZNode node = ZNode.readFields(in, readAcl(in, acls));
             int childCount = in.readInt();
-            if (node.lifetime() == ZNode.PERSISTENT) {
+            if (node.lifetime() == ZNode.PERSISTENT && node.acl().equals(Acl.OPEN)) {
+                plainBytes += node.bytes(Strings.heapBytes(name), 0);
+            } else if (node.lifetime() == ZNode.PERSISTENT) {
                 index = index.grow(
                         node.bytes(Strings.heapBytes(name), 0), index.acls().add(node.acl()));
             } else {
@@ -107,7 +110,7 @@ public final class TreeFormat {
                 path.setLength(path.length() - name.length() - 1);
             }
             if (open.isEmpty()) {
-                return new Tree(node, index);
+                return new Tree(node, index.grow(plainBytes, index.acls()));
             }
         }
     }

@@ -40,16 +40,18 @@ public final class Blocks {
     /** Reads what a {@link Writer} wrote. */
     public static final class Reader {
         private final DataInputStream in;
+        private final byte[] buffer = new byte[2 * BLOCK_BYTES];
         private JuteReader block = new JuteReader(new byte[0]);
 
         public Reader(DataInputStream in) {
             this.in = in;
         }
 
-        /** Returns the source of the next record. */
+        /** Returns the source of the next record. It is valid until the next call. */
         public JuteReader next() throws IOException {
             if (block.remaining() == 0) {
-                block = new JuteReader(readBlock(in));
+                int length = in.readInt();
+                block = new JuteReader(readBlock(in, length, buffer), 0, length);
             }
             return block;
         }
@@ -57,14 +59,17 @@ public final class Blocks {
 
     /** Reads one block. A corrupt length cannot make it allocate much more than the stream holds. */
     public static byte[] readBlock(DataInputStream in) throws IOException {
-        int length = in.readInt();
+        return readBlock(in, in.readInt(), new byte[0]);
+    }
+
+    private static byte[] readBlock(DataInputStream in, int length, byte[] reusable) throws IOException {
         if (length < 0) {
             throw new MalformedException("a block has length " + length);
         }
         byte[] block;
         int read;
         if (length <= 2 * BLOCK_BYTES) {
-            block = new byte[length];
+            block = length <= reusable.length ? reusable : new byte[length];
             read = in.readNBytes(block, 0, length);
         } else {
             block = in.readNBytes(length);
