@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * Converts values to bytes and back.
@@ -66,6 +67,16 @@ public interface Codec<T> {
                     + " bytes were left over after decoding. Use the codec that wrote the value");
         }
         return value;
+    }
+
+    /**
+     * Decodes a mount's command from its {@link Transaction#payload}. The default passes a copy to {@link #decode};
+     * override it only to save that copy.
+     */
+    default T decodePayload(ByteBuffer payload) throws IOException {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(bytes);
+        return decode(bytes);
     }
 
     /**

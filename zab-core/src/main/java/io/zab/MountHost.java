@@ -29,7 +29,9 @@ public interface MountHost {
          * For commands that bulk writes must not shut out. It is like {@link #DIRECT}, but a command of up to 4 KiB may
          * also use capacity that a saturated node withholds from those writes, and some permits of {@link #CONTROL}.
          */
-        PRIORITY
+        PRIORITY,
+        /** Like {@link #DIRECT}, but the operation may wait until {@link MountHost#flush} or the next heartbeat. */
+        BUFFERED
     }
 
     /** The number of operations that may be in flight on {@link Lane#CONTROL}. */
@@ -123,6 +125,12 @@ public interface MountHost {
      * @return completes with the state machine's result, or fails like {@link ZabNode#propose}
      */
     CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane);
+
+    /**
+     * Starts the operations of {@link Lane#BUFFERED} together. It is for a library's own event loop: the calling thread may
+     * do the protocol's work, which calls listeners and completes futures, so it must hold no lock. It never waits.
+     */
+    default void flush() {}
 
     /** Like {@link ZabNode#readBarrier(Duration)}, on the given lane. */
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane);

@@ -156,6 +156,15 @@ final class Node implements ZabNode, DriverControl {
         return future;
     }
 
+    /** Runs a round for the queued requests, and keeps the caller's interrupt flag. */
+    void flush() {
+        boolean interrupted = Thread.interrupted();
+        rounds.deliverHere(peer -> {});
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private CompletableFuture<Applied> admit(PendingProposal proposal) {
         if (proposal.size() > payloadBytesMax()) {
             return ZabFuture.failed(exceptions.tooLarge(proposal.size()));

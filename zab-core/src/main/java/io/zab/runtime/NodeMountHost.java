@@ -136,6 +136,11 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public void flush() {
+        node.flush();
+    }
+
+    @Override
     public void fail(Throwable cause) {
         stop.fail(label, cause);
     }

@@ -125,7 +125,9 @@ final class RequestAdmission {
 
     private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> enqueue(
             A operation, String prefix) {
-        if (mailbox.put(operation)) {
+        boolean queued =
+                operation.lane() == Lane.BUFFERED ? mailbox.putWithoutWaking(operation) : mailbox.put(operation);
+        if (queued) {
             return operation.future();
         }
         if (operation.lane() == Lane.CONTROL) {
@@ -142,6 +144,7 @@ final class RequestAdmission {
         if (!waitForRoom
                 || operation.lane() == Lane.DIRECT
                 || operation.lane() == Lane.PRIORITY
+                || operation.lane() == Lane.BUFFERED
                 || threads.isApplicationThread()) {
             RuntimeMark.REJECTED_AS_OVERLOADED.hit();
             return exceptions.overloaded(prefix, operation.isLocal(), "");

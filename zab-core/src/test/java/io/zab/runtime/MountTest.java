@@ -373,6 +373,33 @@ class MountTest {
     }
 
     @Test
+    void bufferedProposalsKeepTheirOrderAndFlushKeepsTheInterrupt(@TempDir Path directory) throws Exception {
+        CompletableFuture<MountHost> started = new CompletableFuture<>();
+        Mount<Command, Long, Sum> mount = Mount.withListener(1, "sum", 1, CODEC, new Sum(), new MountListener() {
+            @Override
+            public void onStart(MountHost host) {
+                started.complete(host);
+            }
+        });
+        try (ZabNode node = single(directory).mount(mount).start()) {
+            node.awaitMountsActive(WAIT);
+            MountHost host = started.get();
+            byte[] add = CODEC.encode(new Command.Add(1));
+            var first = host.propose(add, 1, WAIT, MountHost.Lane.BUFFERED);
+            var second = host.propose(add, 1, WAIT, MountHost.Lane.CONTROL);
+            var third = host.propose(add, 1, WAIT, MountHost.Lane.BUFFERED);
+
+            Thread.currentThread().interrupt();
+            host.flush();
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(List.of(first.get(), second.get(), third.get())).containsExactly(1L, 2L, 3L);
+            var neverFlushed = host.propose(add, 1, WAIT, MountHost.Lane.BUFFERED);
+            assertThat(neverFlushed.get(30, SECONDS)).isEqualTo(4L);
+        }
+    }
+
+    @Test
     void heldProposalsThatFillTheControlLaneDoNotPreventActivation() throws Exception {
         CompletableFuture<MountHost> started = new CompletableFuture<>();
         MountListener listener = new MountListener() {

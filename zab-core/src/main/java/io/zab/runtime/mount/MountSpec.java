@@ -32,9 +32,7 @@ public record MountSpec(
     }
 
     Object decode(Transaction transaction) throws IOException {
-        byte[] bytes = new byte[transaction.payload().remaining()];
-        transaction.payload().duplicate().get(bytes);
-        return codec.decode(bytes);
+        return codec.decodePayload(transaction.payload().duplicate());
     }
 
     @SuppressWarnings("unchecked") // Mount ties the codec to the state machine's command type.

@@ -38,7 +38,7 @@ public final class Mailbox<T> {
     }
 
     /** Like {@link #put}, but a parked consumer sees the item only when it wakes for another reason. */
-    boolean putWithoutWaking(T item) {
+    public boolean putWithoutWaking(T item) {
         return push(item);
     }
 

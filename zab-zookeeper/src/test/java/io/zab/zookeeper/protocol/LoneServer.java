@@ -138,7 +138,7 @@ final class LoneServer implements Host {
     AppliedCommand apply(byte[] record) {
         log.add(record);
         AppliedCommand applied = machine.apply(
-                record,
+                ByteBuffer.wrap(record),
                 new Transaction(
                         Zxid.of(epoch(), log.size()),
                         PeerId.of(1),

@@ -50,7 +50,7 @@ final class LogChecks {
         if (transaction.zxid().value() <= before.zxid()) {
             return;
         }
-        AppliedCommand applied = machine.apply(record, transaction);
+        AppliedCommand applied = machine.apply(ByteBuffer.wrap(record), transaction);
         trees.put(state().zxid(), state().tree());
         Command command = applied.command();
         if (command instanceof Command.Write write) {

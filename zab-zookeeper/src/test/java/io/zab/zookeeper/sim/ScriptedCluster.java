@@ -163,7 +163,7 @@ final class ScriptedCluster {
         public void control(byte[] command, Consumer<Outcome> done) {
             proposals.add(() -> {
                 AppliedCommand applied = machine.apply(
-                        command,
+                        ByteBuffer.wrap(command),
                         new Transaction(
                                 Zxid.of(epoch, ++records), PeerId.of(id), Instant.EPOCH, ByteBuffer.wrap(command)));
                 nodes.forEach(node -> node.inbox.add(() -> node.frontend.onApplied(applied)));

@@ -111,7 +111,7 @@ final class SimNode implements ProcessClient, Host {
         byte[] record = new byte[payload.remaining() - Long.BYTES];
         payload.get(payload.position() + Long.BYTES, record);
         run.log.onApply(record, transaction);
-        AppliedCommand applied = machine.apply(record, transaction);
+        AppliedCommand applied = machine.apply(ByteBuffer.wrap(record), transaction);
         post(() -> frontend.onApplied(applied));
         return new byte[0];
     }

@@ -130,6 +130,10 @@ public final class Frontend {
         return owner.id();
     }
 
+    public boolean hasWatches() {
+        return watches.size() > 0;
+    }
+
     public LeaderDuties leader() {
         return owner.leader();
     }

@@ -13,12 +13,18 @@ import java.util.concurrent.TimeUnit;
 /**
  * Passes applied commands and completions to the server's thread, in order. The commands are bounded, because each keeps its tree alive.
  * The node's permits bound the rest.
+ *
+ * <p>A client's write does not wake the server unless that has watches. The write's own node calls {@link #wake} when the
+ * proposal completes, which is once per batch. The other nodes take it before they next use their state.
  */
 final class Inbox {
     private static final int COMMANDS_MAX = 16_384;
     private static final long BYTES_MAX = 16 << 20;
     /** A command keeps its own copy of each ancestor of a changed node alive. */
     private static final long ANCESTOR_BYTES = 150;
+
+    /** Writes that no client waits for wake the server at this size, so that catching up delays no read for long. */
+    private static final long DEFERRED_BYTES_MAX = 256 << 10;
 
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -40,6 +46,9 @@ final class Inbox {
     private int overflow = -1;
 
     private boolean closed;
+    private boolean watched;
+    /** Whether a call of {@link #take} is due. */
+    private boolean woken;
 
     /** Creates an inbox. {@code wakeUp} must cause a call of {@link #take}. */
     Inbox(Runnable wakeUp) {
@@ -49,7 +58,6 @@ final class Inbox {
     /** Adds a command. The apply thread waits here for a slow server, but not for a stuck one. */
     void addApplied(AppliedCommand applied, int recordBytes) {
         long retainedBytes = recordBytes + ANCESTOR_BYTES * ancestors(applied) + aclBytes(applied);
-        boolean first;
         synchronized (this) {
             if (overflow < 0 && !awaitRoom()) {
                 overflow = items.size();
@@ -63,9 +71,12 @@ final class Inbox {
             }
             commands++;
             bytes += retainedBytes;
-            first = append(new Applied(applied));
+            append(new Applied(applied));
+            if (!watched && applied.command() instanceof Command.Write && bytes < DEFERRED_BYTES_MAX && !isFull()) {
+                return;
+            }
         }
-        wakeIf(first);
+        wake();
     }
 
     /** The scheme {@code auth} makes an ACL much larger than its record. */
@@ -100,33 +111,50 @@ final class Inbox {
     }
 
     void addReset(State state) {
-        boolean first = false;
         synchronized (this) {
             if (overflow >= 0) {
                 items.set(overflow, new StateReset(state));
             } else {
-                first = append(new StateReset(state));
+                append(new StateReset(state));
             }
         }
-        wakeIf(first);
+        wake();
     }
 
     void addTask(Runnable task) {
-        boolean first;
+        append(new Task(task));
+        wake();
+    }
+
+    private synchronized void append(Item item) {
+        if (!closed) {
+            items.add(item);
+        }
+    }
+
+    /** Sets whether any write may fire a watch. That includes the writes that are already here. */
+    void setWatched(boolean any) {
         synchronized (this) {
-            first = append(new Task(task));
+            watched = any;
         }
-        wakeIf(first);
+        if (any) {
+            wake();
+        }
     }
 
-    private boolean append(Item item) {
-        return !closed && items.add(item) && items.size() == 1;
+    /** Makes the server take the waiting items. */
+    void wake() {
+        synchronized (this) {
+            if (woken || items.isEmpty()) {
+                return;
+            }
+            woken = true;
+        }
+        wakeUp.run();
     }
 
-    private void wakeIf(boolean first) {
-        if (first) {
-            wakeUp.run();
-        }
+    synchronized boolean isEmpty() {
+        return items.isEmpty();
     }
 
     private synchronized boolean awaitRoom() {
@@ -155,6 +183,7 @@ final class Inbox {
         commands = 0;
         bytes = 0;
         overflow = -1;
+        woken = false;
         notifyAll();
         return taken;
     }

@@ -45,6 +45,8 @@ final class NodeHost implements Host {
 
     private volatile boolean capacityWanted;
     private boolean diskLow;
+    /** Whether a write was proposed since the last {@link #flush}. */
+    private boolean buffered;
 
     /** Creates a host. {@code onCapacity} runs on the server's thread when a refused write should be retried. */
     NodeHost(MountHost node, Timing timing, Inbox inbox, Runnable onCapacity) {
@@ -142,7 +144,7 @@ final class NodeHost implements Host {
         if (!node.hasRoom(command.length)) {
             return false;
         }
-        CompletableFuture<?> future = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.DIRECT);
+        CompletableFuture<?> future = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.BUFFERED);
         // Another thread may have taken the last permit. The node reports that before propose returns.
         if (future.isCompletedExceptionally()) {
             Throwable refusal = future.handle((result, failure) -> failure).getNow(null);
@@ -151,9 +153,12 @@ final class NodeHost implements Host {
                 return false;
             }
         }
+        buffered = true;
         var unused = future.whenComplete((result, failure) -> {
             if (failure != null) {
                 inbox.addTask(() -> failed.accept(outcomeOf(failure)));
+            } else {
+                inbox.wake();
             }
             if (capacityWanted) {
                 capacityWanted = false;
@@ -161,6 +166,14 @@ final class NodeHost implements Host {
             }
         });
         return true;
+    }
+
+    /** Starts the writes since the last call, as one batch. */
+    void flush() {
+        if (buffered) {
+            buffered = false;
+            node.flush();
+        }
     }
 
     @Override

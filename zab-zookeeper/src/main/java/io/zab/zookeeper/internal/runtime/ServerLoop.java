@@ -37,6 +37,7 @@ final class ServerLoop {
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final Inbox inbox = new Inbox(() -> execute(this::drain));
+    private final NodeHost host;
     private final Frontend frontend;
     private final Set<Channel> channels = new HashSet<>();
     private final Timing timing;
@@ -44,13 +45,15 @@ final class ServerLoop {
     private @Nullable Future<?> idleTick;
 
     private boolean resumeQueued;
+    private boolean draining;
     private volatile boolean stopped;
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
     ServerLoop(MountHost node, ServerSettings settings, String threadName, FourLetterHandler words) {
         this.node = node;
         this.timing = settings.timing();
-        this.frontend = new Frontend(new NodeHost(node, settings.timing(), inbox, this::onCapacity), settings, words);
+        this.host = new NodeHost(node, timing, inbox, this::onCapacity);
+        this.frontend = new Frontend(host, settings, words);
         this.group = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
         this.loop = group.next();
         // Netty ends a loop after an error outside its tasks and handlers.
@@ -62,8 +65,7 @@ final class ServerLoop {
         var unused = scheduleTick(timing.tick());
         long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), timing.reap());
         if (reap < timing.tick()) {
-            var unusedReaps = loop.scheduleWithFixedDelay(
-                    essential(() -> guarded(frontend.leader()::reap)), reap, reap, TimeUnit.NANOSECONDS);
+            var unusedReaps = loop.scheduleWithFixedDelay(essential(this::reap), reap, reap, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -108,6 +110,7 @@ final class ServerLoop {
 
     private void tick() {
         idleTick = null;
+        drain();
         guarded(frontend::tick);
         flush();
         if (frontend.isIdle()) {
@@ -121,7 +124,22 @@ final class ServerLoop {
         return loop.schedule(essential(this::tick), nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void drain() {
+    private void reap() {
+        drain();
+        guarded(frontend.leader()::reap);
+    }
+
+    /** Brings the frontend up to date. It precedes each use of the tree, because not every write wakes this thread. */
+    void drain() {
+        // A flush within a batch can make Netty deliver a read, which must not start the next batch.
+        if (!draining && !inbox.isEmpty()) {
+            draining = true;
+            essential(this::handleBatch).run();
+            draining = false;
+        }
+    }
+
+    private void handleBatch() {
         frontend.advance();
         long flushedAt = System.nanoTime();
         for (Inbox.Item item : inbox.take()) {
@@ -163,6 +181,8 @@ final class ServerLoop {
                 // A scheduled task runs after the loop has polled the other sockets.
                 var unused = loop.schedule(essential(this::resume), 0, TimeUnit.NANOSECONDS);
             }
+            inbox.setWatched(frontend.hasWatches());
+            host.flush();
         });
     }
 
@@ -221,7 +241,10 @@ final class ServerLoop {
             return null;
         }
         try {
-            var answer = loop.submit(() -> query.apply(frontend));
+            var answer = loop.submit(() -> {
+                drain();
+                return query.apply(frontend);
+            });
             if (!answer.awaitUninterruptibly(WAIT_SECONDS, TimeUnit.SECONDS)) {
                 answer.cancel(false);
             }

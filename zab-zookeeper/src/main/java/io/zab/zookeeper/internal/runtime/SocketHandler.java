@@ -66,6 +66,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
+            loop.drain();
             notifyConnection(open -> open.onBytes(bytes.nioBuffer()));
         } finally {
             bytes.release();

@@ -26,11 +26,13 @@ import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.state.ZkStateMachine;
 import io.zab.zookeeper.internal.tree.TreeIndex;
 import io.zab.zookeeper.internal.wire.ErrorCode;
+import io.zab.zookeeper.internal.wire.JuteWriter;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,24 +46,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The mount of a {@link ZkServer}. It starts and stops the server with the node, and feeds it the applied records. */
-public final class ZkMount implements MountListener, TypedStateMachine<byte[], ErrorCode> {
+public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffer, ErrorCode> {
     private static final int MOUNT_ID = 257;
 
     /** Passes records through undecoded, so that the state machine can ignore a malformed one instead of stopping. */
-    private static final Codec<byte[]> RAW = new Codec<>() {
+    private static final Codec<ByteBuffer> RAW = new Codec<>() {
         @Override
-        public void write(byte[] value, DataOutput out) throws IOException {
-            out.write(value);
+        public void write(ByteBuffer value, DataOutput out) throws IOException {
+            out.write(new JuteWriter().writeRaw(value).finish());
         }
 
         @Override
-        public byte[] read(DataInput in) throws IOException {
+        public ByteBuffer read(DataInput in) throws IOException {
             throw new IOException("a raw record has no length of its own");
         }
 
         @Override
-        public byte[] decode(byte[] bytes) {
-            return bytes;
+        public ByteBuffer decodePayload(ByteBuffer payload) {
+            return payload;
         }
     };
 
@@ -105,7 +107,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
     // ---- State machine. A salvage runs it without a node.
 
     @Override
-    public ErrorCode apply(byte[] record, Transaction transaction) {
+    public ErrorCode apply(ByteBuffer record, Transaction transaction) {
         State before = machine.state();
         AppliedCommand applied = machine.apply(record, transaction);
         AuditLog log = audit;
@@ -114,7 +116,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<byte[], E
         }
         ServerLoop running = loop;
         if (running != null) {
-            running.inbox().addApplied(applied, record.length);
+            running.inbox().addApplied(applied, record.remaining());
         }
         return applied.reply().error();
     }

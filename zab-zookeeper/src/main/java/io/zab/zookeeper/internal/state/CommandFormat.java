@@ -87,7 +87,7 @@ public final class CommandFormat {
         return out.finish();
     }
 
-    public static Command decode(byte[] record) throws MalformedException {
+    public static Command decode(ByteBuffer record) throws MalformedException {
         JuteReader in = new JuteReader(record);
         int type = in.readByte();
         return switch (type) {

@@ -9,6 +9,7 @@ import io.zab.zookeeper.internal.wire.MalformedException;
 import io.zab.zookeeper.internal.wire.Reply;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /** Applies the mount's records. No record makes it throw: a malformed or outdated one changes only the zxid. */
 public final class ZkStateMachine {
@@ -37,7 +38,7 @@ public final class ZkStateMachine {
         state = State.read(in);
     }
 
-    public AppliedCommand apply(byte[] record, Transaction transaction) {
+    public AppliedCommand apply(ByteBuffer record, Transaction transaction) {
         State last = state;
         State before = new State(
                 last.imports().zxidBase() + transaction.zxid().value(), last.tree(), last.sessions(), last.imports());

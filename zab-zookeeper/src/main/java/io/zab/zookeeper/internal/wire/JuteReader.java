@@ -18,6 +18,11 @@ public final class JuteReader {
         this.bytes = ByteBuffer.wrap(array, offset, length);
     }
 
+    /** Reads the remaining bytes of a buffer, without moving its position. */
+    public JuteReader(ByteBuffer buffer) {
+        this.bytes = buffer.slice();
+    }
+
     public int remaining() {
         return bytes.remaining();
     }
@@ -59,14 +64,8 @@ public final class JuteReader {
 
     /** Reads a string. A null string is returned as empty, because some clients send an empty one that way. */
     public String readString() throws MalformedException {
-        int length = readInt();
-        if (length == -1) {
-            return "";
-        }
-        require(length);
-        String value = new String(bytes.array(), bytes.position(), length, StandardCharsets.UTF_8);
-        bytes.position(bytes.position() + length);
-        return value;
+        byte[] utf8 = readBuffer();
+        return utf8 == null ? "" : new String(utf8, StandardCharsets.UTF_8);
     }
 
     /** Reads the length of a vector whose elements take at least {@code elementBytes} each. A null vector is empty. */

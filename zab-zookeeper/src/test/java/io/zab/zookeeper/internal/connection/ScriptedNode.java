@@ -88,7 +88,7 @@ final class ScriptedNode implements Host {
         Proposal next = log.removeFirst();
         frontend.advance();
         frontend.onApplied(machine.apply(
-                next.command(),
+                ByteBuffer.wrap(next.command()),
                 new Transaction(Zxid.of(1, ++counter), PeerId.of(1), Instant.EPOCH, ByteBuffer.wrap(next.command()))));
         if (next.isWrite()) {
             frontend.onCapacity();

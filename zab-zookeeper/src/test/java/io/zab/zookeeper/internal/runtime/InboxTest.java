@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.zookeeper.internal.auth.Acl;
 import io.zab.zookeeper.internal.state.AppliedCommand;
+import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.tree.Change;
 import io.zab.zookeeper.internal.wire.AclEntry;
 import io.zab.zookeeper.internal.wire.Id;
 import io.zab.zookeeper.internal.wire.Reply;
+import io.zab.zookeeper.internal.wire.Request;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,12 @@ import org.junit.jupiter.api.Test;
 /** Tests the queue between the apply thread and the server's thread. */
 class InboxTest {
     private static final AppliedCommand APPLIED = applied("/a");
+    private static final AppliedCommand WRITE = new AppliedCommand(
+            State.INITIAL,
+            new Command.Write(1, 1, 1, 0, null, new Request.Delete("/a", -1)),
+            Reply.OK,
+            List.of(),
+            false);
 
     private final AtomicInteger wakeUps = new AtomicInteger();
     private final Inbox inbox = new Inbox(wakeUps::incrementAndGet);
@@ -86,6 +94,40 @@ class InboxTest {
         }
 
         assertThat(inbox.take().size()).isLessThan(20);
+    }
+
+    @Test
+    void unwatchedWritesWakeTheServerOnceWhenTheirProposalsComplete() {
+        inbox.addApplied(WRITE, 10);
+        inbox.addApplied(WRITE, 10);
+        assertThat(wakeUps).hasValue(0);
+
+        inbox.wake();
+        inbox.wake();
+
+        assertThat(wakeUps).hasValue(1);
+        assertThat(inbox.take()).hasSize(2);
+    }
+
+    @Test
+    void watchWakesTheServerForWaitingAndLaterWrites() {
+        inbox.addApplied(WRITE, 10);
+
+        inbox.setWatched(true);
+        assertThat(wakeUps).hasValue(1);
+
+        inbox.take();
+        inbox.addApplied(WRITE, 10);
+        assertThat(wakeUps).hasValue(2);
+    }
+
+    @Test
+    void unwatchedWritesWakeTheServerBeforeTheInboxIsFull() {
+        for (int i = 0; i < 1000; i++) {
+            inbox.addApplied(WRITE, 1024);
+        }
+
+        assertThat(wakeUps).hasValue(1);
     }
 
     @Test

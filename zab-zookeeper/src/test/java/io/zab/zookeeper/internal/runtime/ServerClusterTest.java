@@ -109,6 +109,23 @@ class ServerClusterTest {
     }
 
     @Test
+    void readsAndStatusShowTheAppliedWritesOfOtherNodes() throws Exception {
+        start();
+        try (RawClient writer = RawClient.connect(address(1));
+                RawClient reader = RawClient.connect(address(2))) {
+            for (int i = 1; i <= 20; i++) {
+                writer.call(create(i, "/read" + i, EPHEMERAL));
+                cluster.node(2).readBarrier().get();
+                assertThat(reader.call(get(i, "/read" + i, false)).error()).isZero();
+
+                long zxid = writer.call(set(i, "/read" + i, "changed")).zxid();
+                cluster.node(2).readBarrier().get();
+                assertThat(status(2).zxid()).isGreaterThanOrEqualTo(zxid);
+            }
+        }
+    }
+
+    @Test
     void killedLeaderDisconnectsNoClientOfAFollowerOrAnObserver() throws Exception {
         start();
         int leader = cluster.awaitLeader();

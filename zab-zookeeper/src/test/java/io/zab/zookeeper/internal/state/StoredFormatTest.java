@@ -80,7 +80,7 @@ class StoredFormatTest {
         ZkStateMachine replayed = new ZkStateMachine();
         ZkStateMachine restored = new ZkStateMachine();
         for (Stored stored : log(version)) {
-            replayed.apply(stored.record, stored.transaction);
+            replayed.apply(ByteBuffer.wrap(stored.record), stored.transaction);
             assertApplies(restored, stored);
 
             restored = new ZkStateMachine();
@@ -102,7 +102,7 @@ class StoredFormatTest {
         Set<String> types = new HashSet<>();
         for (Stored stored : all) {
             try {
-                Command command = CommandFormat.decode(stored.record);
+                Command command = CommandFormat.decode(ByteBuffer.wrap(stored.record));
                 types.add(command.getClass().getSimpleName());
                 if (!(command instanceof Command.Write)) {
                     assertThat(CommandFormat.encode(command)).isEqualTo(stored.record);
@@ -128,7 +128,7 @@ class StoredFormatTest {
     }
 
     private static void assertApplies(ZkStateMachine machine, Stored stored) throws IOException {
-        AppliedCommand applied = machine.apply(stored.record, stored.transaction);
+        AppliedCommand applied = machine.apply(ByteBuffer.wrap(stored.record), stored.transaction);
         JuteWriter reply = new JuteWriter().writeInt(applied.reply().error().code());
         applied.reply().body().writeTo(reply);
 
