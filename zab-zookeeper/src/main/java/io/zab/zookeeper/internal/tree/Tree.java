@@ -88,9 +88,9 @@ public final class Tree {
         return new Tree(replace(parentPath, changed, 1), index.add(path, node));
     }
 
-    Tree create(String path, ZNode parent, ZNode node, long zxid) {
-        ZNode changed = parent.withCreatedChild(ZPaths.nameOf(path), node, zxid);
-        return new Tree(replace(ZPaths.parentOf(path), changed, 1), index.add(path, node));
+    /** Replaces a node that has gained children. The index must already include them. */
+    Tree withParent(String path, ZNode parent, int addedChildren) {
+        return new Tree(replace(path, parent, addedChildren), index);
     }
 
     Tree delete(String path, ZNode parent, ZNode node, long zxid) {

@@ -13,6 +13,7 @@ import io.zab.zookeeper.internal.wire.RequestException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one record to a tree. The order of the checks decides which error a client gets, and is ZooKeeper's. A failed
@@ -27,10 +28,16 @@ public final class TreeEditor {
 
     private record Part(int opCode, Reply.Body body) {}
 
+    /** The parent of consecutive creates. Its ancestors are copied once for all of them. */
+    private record OpenParent(String path, ZNode node, int addedChildren) {}
+
     private final long zxid;
     private final long time;
     private final List<Change> changes = new ArrayList<>(2);
     private Tree tree;
+    /** Its new children are in the tree's index, but not yet below its root. Null between requests. */
+    private @Nullable OpenParent open;
+
     private boolean full;
 
     public TreeEditor(Tree tree, long zxid, long time) {
@@ -57,7 +64,9 @@ public final class TreeEditor {
             return multi(multi.parts(), caller);
         }
         try {
-            return Reply.of(single(request, caller).body());
+            Part part = single(request, caller);
+            closeParent();
+            return Reply.of(part.body());
         } catch (RequestException e) {
             return Reply.failed(e.error());
         }
@@ -90,10 +99,12 @@ public final class TreeEditor {
                 Reply.writePart(results, part.opCode(), part.body());
             } catch (RequestException e) {
                 tree = before;
+                open = null;
                 changes.clear();
                 return failedMulti(requests.size(), i, e.error());
             }
         }
+        closeParent();
         Reply.writeEndOfParts(results);
         byte[] encoded = results.finish();
         return Reply.of(out -> out.writeRaw(encoded));
@@ -111,6 +122,10 @@ public final class TreeEditor {
     }
 
     private Part single(Request.Write request, Caller caller) throws RequestException {
+        if (request instanceof Request.Create create) {
+            return create(create, caller);
+        }
+        closeParent();
         if (request instanceof Request.SetData set) {
             ZNode old = checked(set.path(), AclEntry.WRITE, caller);
             requireVersion(old.version(), set.version());
@@ -118,8 +133,6 @@ public final class TreeEditor {
             change(tree.update(set.path(), old, node), caller);
             changes.add(new Change(Change.Type.DATA_CHANGED, set.path(), node.acl()));
             return new Part(OpCode.SET_DATA, node::writeStat);
-        } else if (request instanceof Request.Create create) {
-            return create(create, caller);
         } else if (request instanceof Request.Delete delete) {
             delete(delete, caller);
             return new Part(OpCode.DELETE, Reply.Body.NONE);
@@ -135,22 +148,35 @@ public final class TreeEditor {
         require(hasParent(request.path()), ErrorCode.BAD_ARGUMENTS);
         Acl acl = caller.access().resolve(request.acl(), tree.index().acls());
         String parentPath = ZPaths.parentOf(request.path());
-        ZNode parent = tree.require(parentPath);
+        if (open != null && !open.path().equals(parentPath)) {
+            closeParent();
+        }
+        ZNode parent = open == null ? tree.require(parentPath) : open.node();
         caller.access().require(AclEntry.CREATE, parent.acl());
         String path = request.isSequential() ? request.path() + suffix(parent.childrenCreated()) : request.path();
         require(ZPaths.isValid(path), ErrorCode.BAD_ARGUMENTS);
-        require(!path.equals(ZPaths.ROOT) && parent.children().get(ZPaths.nameOf(path)) == null, ErrorCode.NODE_EXISTS);
+        String name = ZPaths.nameOf(path);
+        require(!path.equals(ZPaths.ROOT) && parent.children().get(name) == null, ErrorCode.NODE_EXISTS);
         require(!parent.isEphemeral(), ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
         require(!parentPath.equals(ZPaths.QUOTA), ErrorCode.UNIMPLEMENTED);
 
         ZNode node = ZNode.created(request.data(), acl, lifetime, zxid, time);
-        change(tree.create(path, parent, node, zxid), caller);
+        change(new Tree(tree.root(), tree.index().add(path, node)), caller);
+        open = new OpenParent(
+                parentPath, parent.withCreatedChild(name, node, zxid), open == null ? 1 : open.addedChildren() + 1);
         changes.add(new Change(Change.Type.CREATED, path, node.acl()));
         changes.add(new Change(Change.Type.CHILDREN_CHANGED, parentPath, parent.acl()));
         if (request.opCode() == OpCode.CREATE) {
             return new Part(OpCode.CREATE, out -> out.writeString(path));
         }
         return new Part(OpCode.CREATE2, out -> node.writeStat(out.writeString(path)));
+    }
+
+    private void closeParent() {
+        if (open != null) {
+            tree = tree.withParent(open.path(), open.node(), open.addedChildren());
+            open = null;
+        }
     }
 
     private static long lifetimeOf(Request.Create request, long session) throws RequestException {
