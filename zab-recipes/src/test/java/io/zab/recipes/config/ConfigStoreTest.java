@@ -93,12 +93,15 @@ class ConfigStoreTest {
     void callersArraysAreCopied() {
         byte[] value = bytes("1");
         Txn txn = store.txn().put("copy/a", value);
+        var put = store.put("copy/b", value);
         value[0] = '2';
         txn.commit().join();
+        put.join();
 
         remote.get("copy/a").join().orElseThrow().value()[0] = '3';
 
         assertThat(get("copy/a")).contains("1");
+        assertThat(get("copy/b")).contains("1");
     }
 
     @Test
