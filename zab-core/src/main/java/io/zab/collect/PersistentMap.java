@@ -28,16 +28,6 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
             this.size = 1 + (left == null ? 0 : left.size) + (right == null ? 0 : right.size);
         }
 
-        /** Copies a node whose subtrees keep their heights. Reading the unchanged subtree would cost a cache miss. */
-        private Node(Node<K, V> old, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right, int size) {
-            this.key = old.key;
-            this.value = value;
-            this.left = left;
-            this.right = right;
-            this.height = old.height;
-            this.size = size;
-        }
-
         public K key() {
             return key;
         }
@@ -139,15 +129,11 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
         }
         int order = key.compareTo(node.key);
         if (order == 0) {
-            return new Node<>(node, value, node.left, node.right, node.size);
+            return new Node<>(node.key, value, node.left, node.right);
         }
-        Node<K, V> before = order < 0 ? node.left : node.right;
-        Node<K, V> after = put(before, key, value);
-        Node<K, V> left = order < 0 ? after : node.left;
-        Node<K, V> right = order < 0 ? node.right : after;
-        return before != null && before.height == after.height
-                ? new Node<>(node, node.value, left, right, node.size + after.size - before.size)
-                : balance(node, left, right);
+        return order < 0
+                ? balance(node, put(node.left, key, value), node.right)
+                : balance(node, node.left, put(node.right, key, value));
     }
 
     public PersistentMap<K, V> remove(K key) {
