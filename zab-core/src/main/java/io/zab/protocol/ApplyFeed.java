@@ -96,9 +96,9 @@ final class ApplyFeed {
         }
         readingGeneration = generation;
         context.effects.mark(Mark.APPLIED_FROM_DISK);
-        context.logReads.submit(
-                new ReadOp.ReadLog(cursor, context.settings.limits().batchBytesMax()),
-                result -> read(generation, result));
+        PeerSettings.Limits limits = context.settings.limits();
+        int bytes = limits.readBytes(limits.applyWindowBytes(), dispatchedBytes);
+        context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), result -> read(generation, result));
     }
 
     private void read(long generation, ReadResult result) {

@@ -228,7 +228,7 @@ final class HistorySender {
     private void readFromLog() {
         reading = true;
         context.effects.mark(Mark.READ_FROM_DISK);
-        int bytes = (int) Math.min(windowBytes(), context.settings.limits().batchBytesMax());
+        int bytes = context.settings.limits().readBytes(windowBytes(), inFlightBytes);
         context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), this::read);
     }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * apply backpressure to the senders.
  */
 final class LeaderBatcher {
+    /** While a voter lags, the uncommitted records may fill one part in this many of a follower's window. */
+    private static final int CATCH_UP_DIVISOR = 4;
+
     private final PeerContext context;
     private final Followers followers;
     private final PeerSettings.Limits limits;
@@ -44,6 +47,10 @@ final class LeaderBatcher {
                 || context.feed.isBehind()) {
             return null;
         }
+        if (uncommittedBytes > limits.followerWindowBytes() / CATCH_UP_DIVISOR && hasLaggingVoter()) {
+            context.effects.mark(Mark.PAUSED_FOR_LAGGING_VOTER);
+            return null;
+        }
         Zxid last = context.history.last();
         BatchBuilder builder = new BatchBuilder(last, last.plus(1), leaderTimeMillis, context.leadership);
         RequestBlock block;
@@ -57,6 +64,25 @@ final class LeaderBatcher {
         uncommitted.addLast(batch);
         uncommittedBytes += limits.weigh(batch);
         return batch;
+    }
+
+    /**
+     * Whether a working voter has not been sent all committed records. At the quorum's full speed it might never catch
+     * up, and its clients would lose their sessions. The leader only proposes less at once, and never waits for it.
+     */
+    private boolean hasLaggingVoter() {
+        long stall = context.settings.timings().leaderTimeout().toNanos();
+        for (FollowerProgress session : followers.all()) {
+            if (session.upToDate
+                    && session.sender != null
+                    && session.sender.cursor().isBefore(context.history.committed())
+                    && context.protocolNanos - session.lastHeard < stall
+                    && session.diskWaitNanos < stall
+                    && !followers.isObserver(session)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable RequestBlock takeBlock(BatchBuilder builder) {

@@ -129,6 +129,8 @@ public enum Mark {
     LEADER_IS_A_LEARNER,
     /** A batch was closed because the next forwarded block did not fit. */
     BLOCK_DID_NOT_FIT,
+    /** The leader paused batching so that a lagging voter can catch up. */
+    PAUSED_FOR_LAGGING_VOTER,
     /** A session ended because the records that the follower needed could no longer be read. */
     NO_LONGER_READABLE,
     /** Log compaction was deferred because a lagging peer still needed the records. */

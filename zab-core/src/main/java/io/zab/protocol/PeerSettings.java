@@ -107,7 +107,7 @@ public record PeerSettings(
      * Size limits. The cache, the two windows and the undurable and uncommitted tails count each batch at its
      * {@linkplain #weigh weight}. Credit counts encoded bytes only, because two peers must agree on it.
      *
-     * @param batchBytesMax the most bytes in a batch or a log read; a larger record gets a batch of its own
+     * @param batchBytesMax the most bytes in a batch; a larger record gets a batch of its own
      * @param historyCacheBytes the size of the in-memory cache of recent batches
      * @param followerWindowBytes the most data sent to one follower and not yet acknowledged
      * @param applyWindowBytes the most data dispatched to the application and not yet applied
@@ -177,6 +177,14 @@ public record PeerSettings(
          */
         int packedBytesMax() {
             return Math.min(batchBytesMax, PACKED_BYTES_MAX);
+        }
+
+        /**
+         * Returns the size of a log read that fills a window. The disk serves one read between two fsyncs, so smaller
+         * reads could be slower than the log grows, and a peer that has fallen out of the cache would never catch up.
+         */
+        int readBytes(long window, long used) {
+            return (int) Math.min(Integer.MAX_VALUE, Math.max(window - used, Math.min(window, batchBytesMax)));
         }
 
         /** Returns the bytes that {@code batch} counts against a limit. */

@@ -1,0 +1,95 @@
+package io.zab.protocol;
+
+import static io.zab.protocol.OnePeer.formed;
+import static io.zab.protocol.OnePeer.promise;
+import static io.zab.protocol.OnePeer.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.ReadOp;
+import io.zab.message.RecordKind;
+import io.zab.message.RequestBlock;
+import org.junit.jupiter.api.Test;
+
+/** Peer 3 leads, and peer 1 acknowledges everything. Peer 2 has a full window and lacks committed records. */
+class LaggingVoterTest {
+    private static final int WINDOW = 8_000;
+    private static final int APPLY_WINDOW = 1 << 20;
+    private static final PeerSettings.Limits LIMITS =
+            new PeerSettings.Limits(1000, 1 << 20, WINDOW, APPLY_WINDOW, 1 << 20, 1 << 20, 1 << 20, 100, 10, 1_000_000);
+
+    private final OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), LIMITS);
+    private long sequence;
+
+    private void letPeerTwoLag() {
+        leader.withEmptyReads().established(range("1:5"), 1, 2);
+        assertThat(offer(20)).isEqualTo(20);
+        acknowledge(1);
+        leader.durable();
+    }
+
+    /** Forwards requests of a batch each, and returns how many batches the leader then proposes. */
+    private long offer(int requests) {
+        Zxid before = last();
+        for (int i = 0; i < requests; i++) {
+            RequestBlock.Builder block = new RequestBlock.Builder(64);
+            block.add(RecordKind.TRANSACTION, 0, 1, 9, ++sequence, OnePeer.bytes("x".repeat(800)));
+            leader.receive(1, new Message.Forward(1, 2, block.build()));
+        }
+        leader.round(1);
+        return last().counter() - before.counter();
+    }
+
+    private Zxid last() {
+        return leader.peer.status().last();
+    }
+
+    private void acknowledge(int follower) {
+        for (int windows = 0; windows < 4; windows++) {
+            Zxid sent = leader.sentTo(follower, Message.Records.class).stream()
+                    .filter(records -> records.batch() != null)
+                    .map(records -> records.batch().last())
+                    .reduce(Zxid.NONE, Zxid::max);
+            leader.receive(follower, new Message.Ack(follower, 2, sent)).round(1);
+        }
+    }
+
+    @Test
+    void leaderProposesAQuarterOfAWindowPerCommitUntilTheVoterHasCaughtUp() {
+        letPeerTwoLag();
+
+        assertThat(offer(20)).isEqualTo(3);
+        assertThat(leader.marks).contains(Mark.PAUSED_FOR_LAGGING_VOTER);
+        leader.durable().receive(1, new Message.Ack(1, 2, last())).round(1);
+        assertThat(last().counter()).as("commits go on without peer 2").isEqualTo(26);
+
+        acknowledge(2);
+        assertThat(last().counter()).isEqualTo(40);
+    }
+
+    @Test
+    void silentVoterDoesNotSlowTheLeader() {
+        letPeerTwoLag();
+        for (int beat = 0; beat < 10; beat++) {
+            leader.receive(1, new Message.HeartbeatAck(1, 2, beat, 0)).pass(100, 1, 2);
+        }
+        assertThat(offer(20)).isEqualTo(20);
+    }
+
+    @Test
+    void voterWithAStalledDiskDoesNotSlowTheLeader() {
+        letPeerTwoLag();
+        leader.receive(2, new Message.HeartbeatAck(2, 2, 1, 1_000_000_000));
+        assertThat(offer(20)).isEqualTo(20);
+    }
+
+    @Test
+    void logReadsFillTheWindowsOfTheFollowerAndOfTheStateMachine() {
+        leader.established(range("1:3"), 1);
+
+        assertThat(leader.reads.values())
+                .extracting(read -> ((ReadOp.ReadLog) read).maxBytes())
+                .containsExactlyInAnyOrder(WINDOW, APPLY_WINDOW);
+    }
+}
