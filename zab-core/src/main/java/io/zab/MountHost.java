@@ -19,8 +19,8 @@ public interface MountHost {
          */
         DIRECT,
         /**
-         * For small commands that must get through under load. It has {@value MountHost#CONTROL_PERMITS} permits of its
-         * own, shared by all mounts, and is accepted while the disk is low. It completes like {@link #DIRECT}.
+         * For small commands that must get through under load. It has {@value MountHost#CONTROL_PERMITS} separate
+         * permits, shared by all mounts, and is accepted while the disk is low. It completes like {@link #DIRECT}.
          */
         CONTROL,
         /** Waits for capacity like {@link #DEFAULT}, and completes like {@link #DIRECT}. */
@@ -28,6 +28,7 @@ public interface MountHost {
         /**
          * For commands that bulk writes must not shut out. It is like {@link #DIRECT}, but a command of up to 4 KiB may
          * also use capacity that a saturated node withholds from those writes, and some permits of {@link #CONTROL}.
+         * If the node {@linkplain MountHost#waitsForRoom waits for room}, retry after an overload; metrics omit it.
          */
         PRIORITY,
         /** Like {@link #DIRECT}, but the operation may wait until {@link MountHost#flush} or the next heartbeat. */
@@ -60,7 +61,7 @@ public interface MountHost {
     }
 
     /**
-     * Returns whether the node has capacity for a command of this size outside the control lane. It reserves nothing,
+     * Returns whether the node has capacity for a command of this size outside the control and priority lanes. It reserves nothing,
      * so the command may still be rejected.
      */
     default boolean hasRoom(int bytes) {

@@ -363,9 +363,9 @@ public final class ZabNodeBuilder {
      * <p>A request over the limit fails with {@link OverloadedException}, unless {@link #waitForRoom} is set. Local
      * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
      *
-     * <p>Once writers have exceeded the limit of a node with sessions, locks or jobs, it admits only what it completes in
-     * an eighth of the follower timeout, but at least 1,024 requests or 4 MiB. The full limit returns when no request has
-     * been refused for two follower timeouts.
+     * <p>Once writers have exceeded the limit, a node that has used sessions, locks or jobs within ten follower timeouts
+     * lowers it, so that its queue adds only an eighth of that timeout to the latency. It still admits 1,024 requests or
+     * 4 MiB. The full limit returns when no request has been refused for two follower timeouts.
      *
      * @param requests the maximum number of proposals and linearizable reads together, from 1 to 1,048,576
      * @param bytes the maximum total size of their payloads; at least {@link #payloadBytesMax}

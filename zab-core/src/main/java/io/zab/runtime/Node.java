@@ -151,18 +151,17 @@ final class Node implements ZabNode, DriverControl {
         CompletableFuture<Applied> future = admit(proposal);
         if (future != proposal.future()) {
             // It was rejected, so this stage runs at once.
-            var unused = future.whenComplete((none, rejection) -> proposal.beforeDelivery(rejection));
+            var unused = future.whenComplete((none, rejection) -> {
+                if (!admission.isRetried(proposal, rejection)) {
+                    proposal.beforeDelivery(rejection);
+                }
+            });
         }
         return future;
     }
 
-    /** Runs a round for the queued requests, and keeps the caller's interrupt flag. */
     void flush() {
-        boolean interrupted = Thread.interrupted();
-        rounds.deliverHere(peer -> {});
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        rounds.runHere();
     }
 
     private CompletableFuture<Applied> admit(PendingProposal proposal) {

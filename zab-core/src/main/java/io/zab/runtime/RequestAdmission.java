@@ -59,6 +59,11 @@ final class RequestAdmission {
         closed = true;
     }
 
+    /** Returns whether a mount retries after this rejection, because the node is set to wait for capacity. */
+    boolean isRetried(PendingOperation<?> operation, @Nullable Throwable rejection) {
+        return waitForRoom && operation.lane() == Lane.PRIORITY && rejection instanceof OverloadedException;
+    }
+
     private boolean isClosed() {
         return closed || stop.get() != null;
     }
@@ -100,12 +105,15 @@ final class RequestAdmission {
                 return failed(refusal);
             }
         }
+        if (operation.lane() == Lane.PRIORITY) {
+            operation.useLane(Lane.DIRECT); // It was too large for a permit of the priority lane.
+        }
         return enqueue(operation, prefix);
     }
 
     private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitPriority(
             A operation, String prefix) {
-        if (!permits.tryTakeUnthrottled(operation.size(), false)) {
+        if (!permits.tryTakePriority(operation.size())) {
             if (!permits.tryTakeControl(-CONTROL_PERMITS_KEPT)) {
                 return failed(exceptions.overloaded(prefix, false, ""));
             }

@@ -144,6 +144,8 @@ public final class Callbacks {
                 if (request.lane() == Lane.CONTROL) {
                     permits.releaseControl(1);
                     continue;
+                } else if (request.lane() == Lane.PRIORITY) {
+                    permits.endPriority();
                 }
                 if (request.isLocal()) {
                     local++;

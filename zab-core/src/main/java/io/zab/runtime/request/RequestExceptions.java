@@ -59,10 +59,12 @@ public final class RequestExceptions {
                         + permits.requestsMax()
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
-                        + permits.bytesMax() + " bytes"
-                        + (permits.isThrottled() ? ", or less while writers keep the node saturated" : "");
+                        + permits.bytesMax() + " bytes";
+        String advice = !local && permits.isThrottled()
+                ? ". Writers have saturated the node, so it admits less than that for now. Keep fewer writes in flight"
+                : ", or raise " + limits;
         return new OverloadedException(
-                prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
+                prefix + taken + how + ". Phase: not accepted. Retry when some have completed" + advice);
     }
 
     public ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {

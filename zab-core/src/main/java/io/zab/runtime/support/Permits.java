@@ -22,6 +22,9 @@ public final class Permits {
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger localReads = new AtomicInteger();
     private final AtomicInteger control = new AtomicInteger();
+    /** The part of {@link #requests} that the priority lane holds. */
+    private final AtomicInteger priority = new AtomicInteger();
+
     private final AtomicLong bytes = new AtomicLong();
 
     private final Throttle throttle;
@@ -54,8 +57,20 @@ public final class Permits {
         return !isWithheld(local) && tryTakeUnthrottled(size, local);
     }
 
-    /** Like {@link #tryTake}, up to the full limit. */
-    public boolean tryTakeUnthrottled(int size, boolean local) {
+    /** Like {@link #tryTake}, up to the full limit. {@link #endPriority} must precede the permit's release. */
+    public boolean tryTakePriority(int size) {
+        boolean taken = tryTakeUnthrottled(size, false);
+        if (taken) {
+            priority.incrementAndGet();
+        }
+        return taken;
+    }
+
+    public void endPriority() {
+        priority.decrementAndGet();
+    }
+
+    private boolean tryTakeUnthrottled(int size, boolean local) {
         if (tryAcquire(size, local)) {
             return true;
         }
@@ -95,7 +110,7 @@ public final class Permits {
     }
 
     private boolean isWithheld(boolean local) {
-        return !local && throttle.isActive() && throttle.refuses(requests.get(), bytes.get());
+        return !local && throttle.isActive() && throttle.refuses(requests.get(), priority.get(), bytes.get());
     }
 
     private boolean tryAcquire(int size, boolean local) {
@@ -109,7 +124,7 @@ public final class Permits {
         }
         taken.decrementAndGet();
         if (!local) {
-            throttle.onFull();
+            throttle.onRefused(requests.get(), bytes.get());
         }
         return false;
     }
@@ -148,10 +163,10 @@ public final class Permits {
      * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
      */
     public void release(int count, long size, int local) {
-        throttle.onCompleted(count);
         requests.addAndGet(-count);
         localReads.addAndGet(-local);
         bytes.addAndGet(-size);
+        throttle.onCompleted(count);
         if (waiting.get() > 0) {
             wakeAll();
         }

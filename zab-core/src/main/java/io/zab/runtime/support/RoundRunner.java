@@ -93,17 +93,24 @@ public final class RoundRunner {
     /** Delivers an input on this thread if possible. The caller must hold no lock and must not be an application's. */
     public void deliverHere(Input input) {
         mailbox.putWithoutWaking(input);
+        if (runHere()) {
+            // A listener may have set the interrupt flag, which would close the log's files.
+            Thread.interrupted();
+        }
+    }
+
+    /** Delivers the queued inputs on this thread, or returns false if the thread of a running round will see to them. */
+    public boolean runHere() {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
-            return;
+            return false;
         }
         try {
             if (!reserved) {
                 runRound();
             }
+            return true;
         } finally {
             lock.unlock();
-            // A listener may have set the interrupt flag, which would close the log's files.
-            Thread.interrupted();
             if (!mailbox.isEmpty()) {
                 mailbox.wake();
             }

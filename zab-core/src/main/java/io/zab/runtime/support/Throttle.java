@@ -4,21 +4,25 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lowers the request limit of a saturated node to what it completes in a fraction of the follower timeout. All lanes
- * share one order, so a full queue would delay every lease renewal and job start, possibly by seconds.
+ * Lowers the request limit of a saturated node, so that its queue adds only a fraction of the follower timeout to the
+ * latency. All lanes share one order, so a full queue would delay every lease renewal and job start, possibly by seconds.
  *
  * <p>It acts only once the full limit has refused a request, so a burst within that limit is admitted whole. It leaves
- * a node without urgent operations alone. Thread-safe.
+ * a node without urgent operations alone. A refusal starts a sample, which lasts until the requests that were
+ * outstanding then have completed. So idle time never counts as slowness. Thread-safe.
  */
 final class Throttle {
-    /** The limit never falls below these amounts, which keep batches large when the network or the disk is slow. */
+    /** The limit never falls below these amounts, which keep batches large. */
     static final int REQUESTS_MIN = 1024;
 
     static final long BYTES_MIN = 4 << 20;
 
-    private static final int PERIODS_PER_TIMEOUT = 8;
+    private static final int DELAYS_PER_TIMEOUT = 8;
     private static final int QUIET_TIMEOUTS = 2;
     private static final int URGENT_TIMEOUTS = 10;
+    /** A sample that starts just before a batch completes is too short. This bounds its effect. */
+    private static final int GROWTH_MAX = 2;
+
     private static final long OFF = Long.MAX_VALUE;
 
     private final long timeoutNanos;
@@ -26,10 +30,15 @@ final class Throttle {
     private volatile long limit = OFF;
     private volatile long urgentUntil;
     private volatile long refusedAt;
+    /** The completions that the sample still waits for. Written under this object's monitor. */
+    private volatile long remaining;
 
     // Guarded by this.
-    private long measuredAt;
-    private long completed;
+    private long sampleStart;
+    private int sampleSize;
+    private boolean sampleAtMinimum;
+    /** The latency that no lower limit can avoid, such as that of a slow network or disk. */
+    private long baseNanos;
 
     Throttle(Duration followerTimeout, LongSupplier clock) {
         this.timeoutNanos = followerTimeout.toNanos();
@@ -45,31 +54,47 @@ final class Throttle {
         return limit != OFF;
     }
 
-    /** The full limit has refused a request. */
-    void onFull() {
+    /** The full or the lowered limit has refused a request while so much was outstanding. */
+    void onRefused(int requests, long bytes) {
         long now = clock.getAsLong();
         refusedAt = now;
-        if (!isActive() && !hasLapsed(now)) {
-            begin(now);
+        if (remaining <= 0 && !hasLapsed(now)) {
+            startSample(now, requests, bytes);
         }
     }
 
-    private synchronized void begin(long now) {
-        completed = 0;
-        measuredAt = now;
-        limit = 0;
+    private synchronized void startSample(long now, int requests, long bytes) {
+        if (remaining > 0) {
+            return;
+        }
+        sampleAtMinimum = isActive() && isNear(requests, REQUESTS_MIN) && isNear(bytes, BYTES_MIN);
+        sampleStart = now;
+        sampleSize = requests;
+        remaining = requests;
+        if (!isActive()) {
+            baseNanos = 0;
+            limit = 0;
+        }
     }
 
-    /** Returns whether a request must be refused while so much is outstanding. */
-    boolean refuses(int requests, long bytes) {
-        if (requests < limit || (requests < REQUESTS_MIN && bytes < BYTES_MIN)) {
+    /** Concurrent callers can overshoot a limit a little. */
+    private static boolean isNear(long amount, long minimum) {
+        return amount <= minimum + minimum / 8;
+    }
+
+    /**
+     * Returns whether a request must be refused while so much is outstanding.
+     *
+     * @param priority the requests of the priority lane. They do not count towards the minimum, or they could starve all
+     *     others
+     */
+    boolean refuses(int requests, int priority, long bytes) {
+        if (requests < limit
+                || (requests - priority < REQUESTS_MIN && bytes < BYTES_MIN)
+                || hasLapsed(clock.getAsLong())) {
             return false;
         }
-        long now = clock.getAsLong();
-        if (hasLapsed(now)) {
-            return false;
-        }
-        refusedAt = now;
+        onRefused(requests, bytes);
         return true;
     }
 
@@ -85,14 +110,17 @@ final class Throttle {
 
     private synchronized void measure(int requests) {
         long now = clock.getAsLong();
-        long period = timeoutNanos / PERIODS_PER_TIMEOUT;
-        completed += requests;
         if (hasLapsed(now)) {
             limit = OFF;
-        } else if (now - measuredAt >= period) {
-            limit = (long) ((double) completed * period / (now - measuredAt));
-            completed = 0;
-            measuredAt = now;
+            remaining = 0;
+        } else if (remaining > 0) {
+            remaining -= requests;
+            if (remaining <= 0) {
+                long latency = Math.max(1, now - sampleStart);
+                baseNanos = sampleAtMinimum ? latency : Math.min(baseNanos, latency);
+                long wanted = baseNanos + timeoutNanos / DELAYS_PER_TIMEOUT;
+                limit = (long) (sampleSize * Math.min(GROWTH_MAX, (double) wanted / latency));
+            }
         }
     }
 }

@@ -68,6 +68,13 @@ class RoundRunnerTest {
     }
 
     @Test
+    void flushingThreadRunsTheQueuedInputsAndKeepsAnInterruptThatArrivesMeanwhile() {
+        mailbox.putWithoutWaking(peer -> Thread.currentThread().interrupt());
+        rounds.runHere();
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
     void inputQueuedDuringAnotherThreadsRoundIsNotLost() throws Exception {
         CompletableFuture<Thread> ran = new CompletableFuture<>();
         rounds.deliverHere(peer -> CompletableFuture.runAsync(() -> rounds.deliverHere(recordThread(ran)))

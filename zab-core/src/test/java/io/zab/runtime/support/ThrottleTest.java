@@ -3,6 +3,7 @@ package io.zab.runtime.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 
 class ThrottleTest {
@@ -14,11 +15,15 @@ class ThrottleTest {
 
     /** Takes permits until one is refused, releases them after this time, and returns their number. */
     private int flood(int size, long takesMillis) {
+        return burst(Integer.MAX_VALUE, size, taken -> takesMillis);
+    }
+
+    private int burst(int count, int size, IntToLongFunction takesMillis) {
         int taken = 0;
-        while (permits.tryTake(size, false)) {
+        while (taken < count && permits.tryTake(size, false)) {
             taken++;
         }
-        millis += takesMillis;
+        millis += takesMillis.applyAsLong(taken);
         permits.release(taken, (long) taken * size, 0);
         return taken;
     }
@@ -27,9 +32,61 @@ class ThrottleTest {
     void saturatedNodeAdmitsWhatItCompletesInAnEighthOfTheFollowerTimeout() {
         permits.onUrgent();
         assertThat(flood(1, 1_000)).isEqualTo(FULL);
-        assertThat(flood(1, 25)).isEqualTo(FULL / 8);
-        assertThat(flood(1, 100)).isEqualTo(FULL / 8);
+        assertThat(flood(1, 125)).isEqualTo(FULL / 8);
+        assertThat(flood(1, 1)).isEqualTo(FULL / 8);
         assertThat(flood(1, 1_500)).isEqualTo(FULL / 4);
+        assertThat(flood(1, 0)).isEqualTo(Throttle.REQUESTS_MIN);
+    }
+
+    @Test
+    void burstsOfAMostlyIdleNodeAreAdmittedWholeSoonAfterAStall() {
+        permits.onUrgent();
+        flood(1, 1_900);
+        int admitted = 0;
+        for (int second = 0; second < 4; second++) {
+            permits.onUrgent();
+            admitted = burst(5_000, 1, taken -> 25);
+            millis += second == 0 ? 0 : 975;
+        }
+        assertThat(admitted).isEqualTo(5_000);
+    }
+
+    @Test
+    void slowNetworkDoesNotKeepTheLimitAtItsMinimum() {
+        int admitted = 0;
+        for (int round = 0; round < 30; round++) {
+            permits.onUrgent();
+            admitted = flood(1, 150);
+        }
+        assertThat(admitted).isEqualTo(FULL);
+    }
+
+    @Test
+    void slowStateMachineKeepsAShortQueueAlsoAfterAStall() {
+        for (int round = 0; round < 30; round++) {
+            permits.onUrgent();
+            long stall = round == 2 ? 1_000 : 0;
+            int admitted = burst(FULL + 1, 1, taken -> taken / 10 + stall);
+            // The minimum takes 102 ms, and the queue may add 125 ms.
+            assertThat(admitted).isLessThanOrEqualTo(round == 0 ? FULL : round < 10 ? 4_096 : 2_300);
+        }
+    }
+
+    @Test
+    void limitFallsAgainAfterItHasGrownBeyondTheFullLimit() {
+        permits.onUrgent();
+        flood(1, 1);
+        assertThat(flood(1, 1_000)).isEqualTo(FULL);
+        assertThat(flood(1, 0)).isEqualTo(FULL / 8);
+    }
+
+    @Test
+    void priorityCommandsDoNotShutOutOtherRequests() {
+        permits.onUrgent();
+        flood(1, 1_900);
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(permits.tryTakePriority(1)).isTrue();
+        }
         assertThat(flood(1, 0)).isEqualTo(Throttle.REQUESTS_MIN);
     }
 
@@ -39,7 +96,13 @@ class ThrottleTest {
         assertThat(flood(MIB, 1_000)).isEqualTo(64);
         assertThat(flood(MIB, 1_000)).isEqualTo(8);
         assertThat(flood(MIB, 0)).isEqualTo(4);
-        assertThat(flood(32 * MIB, 0)).isEqualTo(1);
+    }
+
+    @Test
+    void writeAboveTheMinimumOfBytesIsAdmittedAlone() {
+        permits.onUrgent();
+        assertThat(flood(32 * MIB, 1_000)).isEqualTo(2);
+        assertThat(flood(32 * MIB, 1_000)).isEqualTo(1);
     }
 
     @Test
@@ -59,12 +122,12 @@ class ThrottleTest {
     @Test
     void priorityCommandsAndLocalReadsPassTheLoweredLimit() {
         permits.onUrgent();
-        flood(MIB, 0);
+        flood(4 * MIB, 1_500);
         assertThat(permits.tryTake(4 * MIB, false)).isTrue();
 
         assertThat(permits.tryTake(1, false)).isFalse();
         assertThat(permits.isAvailable(1)).isFalse();
-        assertThat(permits.tryTakeUnthrottled(1, false)).isTrue();
+        assertThat(permits.tryTakePriority(1)).isTrue();
         assertThat(permits.tryTake(0, true)).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
+import io.zab.MetricsListener;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.Coordination;
@@ -15,6 +16,7 @@ import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -92,6 +94,36 @@ class SaturatedNodeTest {
         cluster.heal();
         requests.get(0).get().release().get();
         assertThat(zab.lock("later").acquireBlocking().isValid()).isTrue();
+    }
+
+    @Test
+    void lockRequestsThatOnlyWaitForCapacityAreNotReportedAsFailedProposals() throws Exception {
+        saturate(1, true);
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        cluster.node(1).addMetricsListener(new MetricsListener() {
+            @Override
+            public void onProposal(long nanos, Throwable failure) {
+                if (failure != null) {
+                    failures.add(failure);
+                }
+            }
+        });
+        List<CompletableFuture<Hold>> requests;
+        // The apply thread completes no request while it waits for this read.
+        CompletableFuture<Void> submitted = new CompletableFuture<>();
+        var unused = cluster.node(1).readLocal(submitted::join);
+        try {
+            requests = IntStream.range(0, MountHost.CONTROL_PERMITS / 2)
+                    .mapToObj(i -> zab.lock("l" + i).acquire())
+                    .toList();
+        } finally {
+            submitted.complete(null);
+        }
+
+        for (CompletableFuture<Hold> request : requests) {
+            assertThat(request.get().isValid()).isTrue();
+        }
+        assertThat(failures).isEmpty();
     }
 
     @Test
