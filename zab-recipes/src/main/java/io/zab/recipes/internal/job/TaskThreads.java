@@ -32,7 +32,15 @@ final class TaskThreads implements TaskStarter {
         thread = null;
         interrupted = false;
         // Thread.start waits for the operating system. Hundreds of such waits would stall the apply thread.
-        launcher.execute(() -> start(run, onEnd));
+        try {
+            launcher.execute(() -> start(run, onEnd));
+        } catch (RuntimeException | OutOfMemoryError noThread) {
+            onEnd.accept(notLaunched(noThread));
+        }
+    }
+
+    private static NotLaunchedException notLaunched(Throwable noThread) {
+        return new NotLaunchedException("no thread could be started: " + noThread);
     }
 
     private void start(JobRun run, Consumer<@Nullable Throwable> onEnd) {
@@ -44,7 +52,7 @@ final class TaskThreads implements TaskStarter {
             thread = started;
             started.start();
         } catch (RuntimeException | OutOfMemoryError noThread) {
-            onEnd.accept(new NotLaunchedException("no thread could be started: " + noThread));
+            onEnd.accept(notLaunched(noThread));
         }
     }
 
