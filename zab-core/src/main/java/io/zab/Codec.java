@@ -71,7 +71,10 @@ public interface Codec<T> {
 
     /**
      * Decodes a mount's command from its {@link Transaction#payload}. The default passes a copy to {@link #decode};
-     * override it only to save that copy.
+     * override it only to save that copy. The buffer is read-only, and keeps a larger array alive, so a state must not
+     * keep it.
+     *
+     * @throws IOException if the bytes are not a valid value
      */
     default T decodePayload(ByteBuffer payload) throws IOException {
         byte[] bytes = new byte[payload.remaining()];

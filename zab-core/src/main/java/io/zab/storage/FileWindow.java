@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * A read-ahead buffer over a file. A load overwrites the array unless {@link #array} has returned it, so batches may
- * keep a reference to it.
+ * keep a reference to it until {@link #reclaim}.
  */
 final class FileWindow {
     private final DiskFile file;

@@ -26,6 +26,7 @@ final class LogScan {
     /** G1 gives each array of 512 KiB or more its own regions, so a larger window would touch the whole heap. */
     private static final int WINDOW_BYTES = 128 * 1024;
 
+    /** The window grows to a whole group up to this size. That is cheap, because later groups reuse the array. */
     private static final int REUSED_BYTES_MAX = 16 * 1024 * 1024;
 
     private final Disk disk;
@@ -125,7 +126,7 @@ final class LogScan {
             }
             SegmentChain.checkSlot(header, meta);
             if (unproven.isEmpty()) {
-                // Loading up to the next header at once lets one array serve the whole segment.
+                // Loading up to the next header at once lets one array serve all proven groups.
                 window.reclaim();
                 long span = GroupHeader.align((long) GroupHeader.BYTES + header.length()) + GroupHeader.BYTES;
                 window.load(position, (int) Math.min(span, REUSED_BYTES_MAX));

@@ -138,7 +138,7 @@ public final class Frontend {
         return owner.leader();
     }
 
-    /** To be called every {@link Timing#tick}. */
+    /** To be called every {@link Timing#tick}, or every {@link Timing#idleTick} while the server is idle. */
     public void tick() {
         advance();
         owner.tick();

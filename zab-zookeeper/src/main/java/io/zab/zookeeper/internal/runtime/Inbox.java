@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * Passes applied commands and completions to the server's thread, in order. The commands are bounded, because each keeps its tree alive.
  * The node's permits bound the rest.
  *
- * <p>A client's write does not wake the server unless that has watches. The write's own node calls {@link #wake} when the
- * proposal completes, which is once per batch. The other nodes take it before they next use their state.
+ * <p>An applied write wakes only a server that has watches. The write's own node calls {@link #wake} when the proposal
+ * completes, and those calls coalesce. The other servers empty the inbox before they next use their state.
  */
 final class Inbox {
     private static final int COMMANDS_MAX = 16_384;

@@ -129,7 +129,7 @@ final class ServerLoop {
         guarded(frontend.leader()::reap);
     }
 
-    /** Brings the frontend up to date. It precedes each use of the tree, because not every write wakes this thread. */
+    /** Brings the frontend up to date. It precedes each socket read, tick and query, because not every write wakes this thread. */
     void drain() {
         // A flush within a batch can make Netty deliver a read, which must not start the next batch.
         if (!draining && !inbox.isEmpty()) {
