@@ -102,14 +102,14 @@ enum Row {
         int inFlight = 256;
         Comparison put = againstCurator(
                 "Configuration put, 1 KiB, 256 in flight",
-                8,
+                7,
                 (cluster, timing) -> Puts.measure(cluster, inFlight, KIB, timing));
         Variant log = new Variant(RecipeSystem.ZAB, "bare log", (directory, timing) -> {
             try (LogCluster cluster = LogCluster.start(directory)) {
                 return Proposals.measure(cluster, inFlight, KIB, timing);
             }
         });
-        return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log, 0.8));
+        return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log, 0.5));
     }
 
     private static Comparison replicaLock() {

@@ -111,8 +111,8 @@ final class Chart {
         return switch (system) {
             case ZAB -> "#2f81f7";
             case ZAB_TLS -> "#79b8ff";
-            case ZOOKEEPER -> "#d98b1a";
-            case JGROUPS -> "#8b949e";
+            case ZOOKEEPER, ZOOKEEPER_TUNED -> "#d98b1a";
+            case JGROUPS, JGROUPS_NODELAY -> "#8b949e";
         };
     }
 

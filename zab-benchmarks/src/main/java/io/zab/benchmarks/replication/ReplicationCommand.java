@@ -39,7 +39,8 @@ public final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "SYSTEM",
             description = "Systems to measure: ${COMPLETION-CANDIDATES}.")
-    private List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER, Product.JGROUPS);
+    private List<Product> systems =
+            List.of(Product.ZAB, Product.ZOOKEEPER, Product.ZOOKEEPER_TUNED, Product.JGROUPS, Product.JGROUPS_NODELAY);
 
     @Option(
             names = "--rows",

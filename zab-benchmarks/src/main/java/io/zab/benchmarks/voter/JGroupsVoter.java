@@ -40,7 +40,7 @@ final class JGroupsVoter implements Voter {
     private final RaftHandle handle;
 
     /** Joins the cluster. The first member must have started before the others do, or they form separate views. */
-    JGroupsVoter(int index, Layout layout) throws Exception {
+    JGroupsVoter(int index, Layout layout, boolean noDelay) throws Exception {
         InetAddress loopback = InetAddress.getByName(Loopback.HOST);
         List<InetSocketAddress> addresses = layout.firstPorts().stream()
                 .map(port -> new InetSocketAddress(loopback, port))
@@ -52,6 +52,7 @@ final class JGroupsVoter implements Voter {
         TCP tcp = new TCP();
         tcp.setBindAddress(loopback).setBindPort(addresses.get(index).getPort()).setPortRange(0);
         tcp.setClientBindAddr(loopback);
+        tcp.tcpNodelay(noDelay);
         RAFT raft = new RAFT()
                 .members(names)
                 .raftId(names.get(index))

@@ -11,7 +11,9 @@ public enum Product {
     ZAB("zab"),
     ZAB_TLS("zab with TLS"),
     ZOOKEEPER("ZooKeeper"),
-    JGROUPS("JGroups-raft");
+    ZOOKEEPER_TUNED("ZooKeeper, tuned"),
+    JGROUPS("JGroups-raft"),
+    JGROUPS_NODELAY("JGroups-raft, no delay");
 
     private final String label;
 
@@ -26,7 +28,7 @@ public enum Product {
 
     /** Returns whether this is one of the systems that zab is compared with. */
     public boolean isPeer() {
-        return this == ZOOKEEPER || this == JGROUPS;
+        return this != ZAB && this != ZAB_TLS;
     }
 
     /** Creates the files that all voters of a new cluster share. */
@@ -51,8 +53,8 @@ public enum Product {
                         NettyTransport.builder()
                                 .tls(Tls.sharedKey(keyFile(layout)))
                                 .build());
-            case ZOOKEEPER -> new ZooKeeperVoter(index, layout);
-            case JGROUPS -> new JGroupsVoter(index, layout);
+            case ZOOKEEPER, ZOOKEEPER_TUNED -> new ZooKeeperVoter(index, layout, this == ZOOKEEPER_TUNED);
+            case JGROUPS, JGROUPS_NODELAY -> new JGroupsVoter(index, layout, this == JGROUPS_NODELAY);
         };
     }
 

@@ -21,9 +21,15 @@ final class ZooKeeperVoter implements Voter {
     private final EnsembleServer server;
     private volatile @Nullable ZooKeeper session;
 
-    ZooKeeperVoter(int index, Layout layout) throws Exception {
+    ZooKeeperVoter(int index, Layout layout, boolean tuned) throws Exception {
         // The default of 1,000 would throttle a client that has more requests in flight.
         System.setProperty("zookeeper.globalOutstandingLimit", "100000");
+        if (tuned) {
+            // These save thread switches and hashing, and leave durability as it is.
+            System.setProperty("zookeeper.commitProcessor.numWorkerThreads", "0");
+            System.setProperty("zookeeper.commitProcessor.maxCommitBatchSize", "1000");
+            System.setProperty("zookeeper.digest.enabled", "false");
+        }
         server = new EnsembleServer(index, layout.ports(), layout.path(), TICK_MILLIS);
     }
 

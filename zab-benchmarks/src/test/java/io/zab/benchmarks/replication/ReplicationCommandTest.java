@@ -167,6 +167,8 @@ class ReplicationCommandTest {
         "ZAB, linearizable-reads, 1",
         "ZAB_TLS, follower, 1",
         "ZOOKEEPER, reads, 1",
+        "ZOOKEEPER_TUNED, w1, 1",
+        "JGROUPS_NODELAY, w1, 1",
         "JGROUPS, reads, 2"
     })
     void measuresLoadAndFailoverOfEachSystem(Product system, String row, int kills) throws Exception {
