@@ -28,7 +28,7 @@ public interface MountHost {
         /**
          * For commands that bulk writes must not shut out. It is like {@link #DIRECT}, but a command of up to 4 KiB may
          * also use capacity that a saturated node withholds from those writes, and some permits of {@link #CONTROL}.
-         * If the node {@linkplain MountHost#waitsForRoom waits for room}, retry after an overload; metrics omit it.
+         * If the node {@linkplain MountHost#waitsForRoom waits for room}, a rejection is not counted in metrics.
          */
         PRIORITY,
         /** Like {@link #DIRECT}, but the operation may wait until {@link MountHost#flush} or the next heartbeat. */
@@ -61,8 +61,8 @@ public interface MountHost {
     }
 
     /**
-     * Returns whether the node has capacity for a command of this size outside the control and priority lanes. It reserves nothing,
-     * so the command may still be rejected.
+     * Returns whether the node has capacity for a command of this size outside the control and priority lanes. It
+     * reserves nothing, so the command may still be rejected.
      */
     default boolean hasRoom(int bytes) {
         return true;

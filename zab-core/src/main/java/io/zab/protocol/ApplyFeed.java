@@ -22,6 +22,8 @@ final class ApplyFeed {
     private Zxid cursor;
     private Zxid applied;
     private long readingGeneration = -1;
+    /** Twice what the last read dispatched. Records after the commit point are dropped and must be read again. */
+    private long readBytesMax;
     /** A received snapshot. The application restores it once {@code installingOperation} is durable. */
     private @Nullable SnapshotHeader installing;
 
@@ -35,6 +37,7 @@ final class ApplyFeed {
         this.applied = cursor;
         this.recovered = snapshot;
         this.restoring = snapshot != null;
+        this.readBytesMax = context.settings.limits().batchBytesMax();
     }
 
     /**
@@ -97,7 +100,7 @@ final class ApplyFeed {
         readingGeneration = generation;
         context.effects.mark(Mark.APPLIED_FROM_DISK);
         PeerSettings.Limits limits = context.settings.limits();
-        int bytes = limits.readBytes(limits.applyWindowBytes(), dispatchedBytes);
+        int bytes = (int) Math.min(readBytesMax, limits.readBytes(limits.applyWindowBytes(), dispatchedBytes));
         context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), result -> read(generation, result));
     }
 
@@ -111,15 +114,16 @@ final class ApplyFeed {
         }
         Invariant.check(
                 result instanceof ReadResult.Batches, "committed records after %s cannot be read: %s", cursor, result);
-        boolean moved = false;
+        long used = 0;
         for (Batch batch : ((ReadResult.Batches) result).batches()) {
             if (!batch.previous().equals(cursor) || batch.last().isAfter(context.history.committed())) {
                 break;
             }
             dispatch(batch);
-            moved = true;
+            used += batch.lengthBytes();
         }
-        if (moved) {
+        readBytesMax = Math.max(context.settings.limits().batchBytesMax(), 2 * used);
+        if (used > 0) {
             pump();
         }
     }

@@ -67,8 +67,8 @@ final class LeaderBatcher {
     }
 
     /**
-     * Whether a working voter has not been sent all committed records. At the quorum's full speed it might never catch
-     * up, and its clients would lose their sessions. The leader only proposes less at once, and never waits for it.
+     * Whether a working voter or learner has not been sent all committed records. At the quorum's full speed it might
+     * never catch up, and its clients would lose their sessions. The leader proposes less, but never waits for it.
      */
     private boolean hasLaggingVoter() {
         long stall = context.settings.timings().leaderTimeout().toNanos();

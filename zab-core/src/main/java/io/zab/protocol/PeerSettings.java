@@ -180,7 +180,7 @@ public record PeerSettings(
         }
 
         /**
-         * Returns the size of a log read that fills a window. The disk serves one read between two fsyncs, so smaller
+         * Returns the size of a log read that fills a window. Each reader gets one read between two fsyncs, so smaller
          * reads could be slower than the log grows, and a peer that has fallen out of the cache would never catch up.
          */
         int readBytes(long window, long used) {

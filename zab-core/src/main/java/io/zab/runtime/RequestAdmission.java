@@ -141,6 +141,9 @@ final class RequestAdmission {
         if (operation.lane() == Lane.CONTROL) {
             permits.releaseControl(1);
         } else {
+            if (operation.lane() == Lane.PRIORITY) {
+                permits.endPriority(operation.size());
+            }
             permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
         }
         return failed(exceptions.closed(prefix, stop.describeFailure()));

@@ -242,7 +242,7 @@ class HistorySenderTest {
     void appliesCommittedBatchesStartingAfterSnapshot() {
         peer.peer.restored(Zxid.of(1, 6), null);
         peer.established(range("1:9"), 1).durable();
-        assertThat(peer.reads.values()).containsExactly(new ReadOp.ReadLog(Zxid.of(1, 6), 1 << 20));
+        assertThat(peer.reads.values()).containsExactly(new ReadOp.ReadLog(Zxid.of(1, 6), 1000));
         peer.answer(new ReadResult.Batches(List.of(batch("1:6", "1:7", "a"), batch("1:7", "1:8", "b", "c"))));
         assertThat(peer.applied).hasToString("[[1:7], [1:8..1:9], [2:0]]");
     }

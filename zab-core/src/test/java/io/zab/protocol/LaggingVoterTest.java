@@ -6,18 +6,20 @@ import static io.zab.protocol.OnePeer.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import io.zab.message.Message;
 import io.zab.message.ReadOp;
+import io.zab.message.ReadResult;
 import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Peer 3 leads, and peer 1 acknowledges everything. Peer 2 has a full window and lacks committed records. */
 class LaggingVoterTest {
     private static final int WINDOW = 8_000;
-    private static final int APPLY_WINDOW = 1 << 20;
     private static final PeerSettings.Limits LIMITS =
-            new PeerSettings.Limits(1000, 1 << 20, WINDOW, APPLY_WINDOW, 1 << 20, 1 << 20, 1 << 20, 100, 10, 1_000_000);
+            new PeerSettings.Limits(1000, 1 << 20, WINDOW, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 100, 10, 1_000_000);
 
     private final OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), LIMITS);
     private long sequence;
@@ -85,11 +87,22 @@ class LaggingVoterTest {
     }
 
     @Test
-    void logReadsFillTheWindowsOfTheFollowerAndOfTheStateMachine() {
+    void logReadFillsTheFollowersWindow() {
         leader.established(range("1:3"), 1);
+        assertThat(leader.reads.values()).contains(new ReadOp.ReadLog(Zxid.of(1, 3), WINDOW));
+    }
 
-        assertThat(leader.reads.values())
-                .extracting(read -> ((ReadOp.ReadLog) read).maxBytes())
-                .containsExactlyInAnyOrder(WINDOW, APPLY_WINDOW);
+    @Test
+    void readsForTheStateMachineGrowWhileTheyAreUsed() {
+        leader.established(range("1:5"), 1);
+        ReadOp.ReadLog first = (ReadOp.ReadLog) leader.reads.firstEntry().getValue();
+        Batch epoch = OnePeer.batch("0:0", "1:0");
+        Batch next = OnePeer.batch("1:0", "1:1", "x".repeat(900));
+
+        leader.answer(new ReadResult.Batches(List.of(epoch, next)));
+
+        int used = epoch.lengthBytes() + next.lengthBytes();
+        assertThat(first.maxBytes()).isEqualTo(LIMITS.batchBytesMax());
+        assertThat(leader.reads.values()).containsExactly(new ReadOp.ReadLog(next.last(), 2 * used));
     }
 }

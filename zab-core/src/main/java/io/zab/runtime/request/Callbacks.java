@@ -145,7 +145,7 @@ public final class Callbacks {
                     permits.releaseControl(1);
                     continue;
                 } else if (request.lane() == Lane.PRIORITY) {
-                    permits.endPriority();
+                    permits.endPriority(request.size());
                 }
                 if (request.isLocal()) {
                     local++;

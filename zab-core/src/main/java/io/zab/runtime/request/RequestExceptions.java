@@ -59,12 +59,10 @@ public final class RequestExceptions {
                         + permits.requestsMax()
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
-                        + permits.bytesMax() + " bytes";
-        String advice = !local && permits.isThrottled()
-                ? ". Writers have saturated the node, so it admits less than that for now. Keep fewer writes in flight"
-                : ", or raise " + limits;
+                        + permits.bytesMax() + " bytes"
+                        + (permits.isThrottled() ? ", but less until writers stop exceeding it" : "");
         return new OverloadedException(
-                prefix + taken + how + ". Phase: not accepted. Retry when some have completed" + advice);
+                prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
     }
 
     public ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {

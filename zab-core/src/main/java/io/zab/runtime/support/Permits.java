@@ -25,6 +25,7 @@ public final class Permits {
     /** The part of {@link #requests} that the priority lane holds. */
     private final AtomicInteger priority = new AtomicInteger();
 
+    private final AtomicLong priorityBytes = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
 
     private final Throttle throttle;
@@ -62,12 +63,14 @@ public final class Permits {
         boolean taken = tryTakeUnthrottled(size, false);
         if (taken) {
             priority.incrementAndGet();
+            priorityBytes.addAndGet(size);
         }
         return taken;
     }
 
-    public void endPriority() {
+    public void endPriority(int size) {
         priority.decrementAndGet();
+        priorityBytes.addAndGet(-size);
     }
 
     private boolean tryTakeUnthrottled(int size, boolean local) {
@@ -105,12 +108,21 @@ public final class Permits {
         throttle.onUrgent();
     }
 
+    /** Returns whether the lowered limit refuses requests now. */
     public boolean isThrottled() {
-        return throttle.isActive();
+        return isWithheld(false);
     }
 
     private boolean isWithheld(boolean local) {
-        return !local && throttle.isActive() && throttle.refuses(requests.get(), priority.get(), bytes.get());
+        return !local && throttle.isActive() && throttle.refuses(requests.get(), ordinary(), ordinaryBytes());
+    }
+
+    private int ordinary() {
+        return requests.get() - priority.get();
+    }
+
+    private long ordinaryBytes() {
+        return bytes.get() - priorityBytes.get();
     }
 
     private boolean tryAcquire(int size, boolean local) {
@@ -124,7 +136,7 @@ public final class Permits {
         }
         taken.decrementAndGet();
         if (!local) {
-            throttle.onRefused(requests.get(), bytes.get());
+            throttle.onRefused(requests.get(), ordinary(), ordinaryBytes());
         }
         return false;
     }
@@ -163,10 +175,10 @@ public final class Permits {
      * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
      */
     public void release(int count, long size, int local) {
-        requests.addAndGet(-count);
+        int outstanding = requests.addAndGet(-count);
         localReads.addAndGet(-local);
         bytes.addAndGet(-size);
-        throttle.onCompleted(count);
+        throttle.onCompleted(count, outstanding);
         if (waiting.get() > 0) {
             wakeAll();
         }

@@ -99,7 +99,7 @@ public final class RoundRunner {
         }
     }
 
-    /** Delivers the queued inputs on this thread, or returns false if the thread of a running round will see to them. */
+    /** Delivers the queued inputs on this thread. Returns false if a running round's thread will deliver them. */
     public boolean runHere() {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
             return false;

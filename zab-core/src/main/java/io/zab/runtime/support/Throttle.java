@@ -5,14 +5,17 @@ import java.util.function.LongSupplier;
 
 /**
  * Lowers the request limit of a saturated node, so that its queue adds only a fraction of the follower timeout to the
- * latency. All lanes share one order, so a full queue would delay every lease renewal and job start, possibly by seconds.
+ * latency. All lanes share one order, so a full queue would delay lease renewals and job starts, possibly by seconds.
  *
  * <p>It acts only once the full limit has refused a request, so a burst within that limit is admitted whole. It leaves
  * a node without urgent operations alone. A refusal starts a sample, which lasts until the requests that were
  * outstanding then have completed. So idle time never counts as slowness. Thread-safe.
  */
 final class Throttle {
-    /** The limit never falls below these amounts, which keep batches large. */
+    /**
+     * Requests outside the priority lane are always admitted up to these amounts. That keeps batches large, and
+     * priority commands cannot starve them.
+     */
     static final int REQUESTS_MIN = 1024;
 
     static final long BYTES_MIN = 4 << 20;
@@ -54,20 +57,26 @@ final class Throttle {
         return limit != OFF;
     }
 
-    /** The full or the lowered limit has refused a request while so much was outstanding. */
-    void onRefused(int requests, long bytes) {
+    /**
+     * The full or the lowered limit has refused a request while so much was outstanding.
+     *
+     * @param ordinary the part of {@code requests} that is outside the priority lane
+     * @param bytes the size of that part
+     */
+    void onRefused(int requests, int ordinary, long bytes) {
         long now = clock.getAsLong();
         refusedAt = now;
         if (remaining <= 0 && !hasLapsed(now)) {
-            startSample(now, requests, bytes);
+            startSample(now, requests, ordinary, bytes);
         }
     }
 
-    private synchronized void startSample(long now, int requests, long bytes) {
+    private synchronized void startSample(long now, int requests, int ordinary, long bytes) {
         if (remaining > 0) {
             return;
         }
-        sampleAtMinimum = isActive() && isNear(requests, REQUESTS_MIN) && isNear(bytes, BYTES_MIN);
+        long withoutLast = bytes - bytes / Math.max(1, ordinary);
+        sampleAtMinimum = isActive() && isNear(ordinary, REQUESTS_MIN) && isNear(withoutLast, BYTES_MIN);
         sampleStart = now;
         sampleSize = requests;
         remaining = requests;
@@ -82,19 +91,12 @@ final class Throttle {
         return amount <= minimum + minimum / 8;
     }
 
-    /**
-     * Returns whether a request must be refused while so much is outstanding.
-     *
-     * @param priority the requests of the priority lane. They do not count towards the minimum, or they could starve all
-     *     others
-     */
-    boolean refuses(int requests, int priority, long bytes) {
-        if (requests < limit
-                || (requests - priority < REQUESTS_MIN && bytes < BYTES_MIN)
-                || hasLapsed(clock.getAsLong())) {
+    /** Returns whether a request must be refused. The arguments are those of {@link #onRefused}. */
+    boolean refuses(int requests, int ordinary, long bytes) {
+        if (requests < limit || (ordinary < REQUESTS_MIN && bytes < BYTES_MIN) || hasLapsed(clock.getAsLong())) {
             return false;
         }
-        onRefused(requests, bytes);
+        onRefused(requests, ordinary, bytes);
         return true;
     }
 
@@ -102,19 +104,20 @@ final class Throttle {
         return now - refusedAt >= QUIET_TIMEOUTS * timeoutNanos || now - urgentUntil >= 0;
     }
 
-    void onCompleted(int requests) {
+    void onCompleted(int requests, int outstanding) {
         if (isActive()) {
-            measure(requests);
+            measure(requests, outstanding);
         }
     }
 
-    private synchronized void measure(int requests) {
+    private synchronized void measure(int requests, int outstanding) {
         long now = clock.getAsLong();
         if (hasLapsed(now)) {
             limit = OFF;
             remaining = 0;
         } else if (remaining > 0) {
-            remaining -= requests;
+            // Concurrent attempts can inflate the size of a sample.
+            remaining = Math.min(remaining - requests, outstanding);
             if (remaining <= 0) {
                 long latency = Math.max(1, now - sampleStart);
                 baseNanos = sampleAtMinimum ? latency : Math.min(baseNanos, latency);

@@ -53,12 +53,21 @@ class ThrottleTest {
 
     @Test
     void slowNetworkDoesNotKeepTheLimitAtItsMinimum() {
+        assertFullLimitReturnsDespiteASlowNetwork(1, FULL);
+    }
+
+    @Test
+    void slowNetworkDoesNotKeepLargeWritesAtTheMinimum() {
+        assertFullLimitReturnsDespiteASlowNetwork(1_000_000, 67);
+    }
+
+    private void assertFullLimitReturnsDespiteASlowNetwork(int size, int full) {
         int admitted = 0;
         for (int round = 0; round < 30; round++) {
             permits.onUrgent();
-            admitted = flood(1, 150);
+            admitted = flood(size, 150);
         }
-        assertThat(admitted).isEqualTo(FULL);
+        assertThat(admitted).isEqualTo(full);
     }
 
     @Test
@@ -85,7 +94,7 @@ class ThrottleTest {
         permits.onUrgent();
         flood(1, 1_900);
         for (int i = 0; i < 2_000; i++) {
-            assertThat(permits.tryTakePriority(1)).isTrue();
+            assertThat(permits.tryTakePriority(4_096)).isTrue();
         }
         assertThat(flood(1, 0)).isEqualTo(Throttle.REQUESTS_MIN);
     }
