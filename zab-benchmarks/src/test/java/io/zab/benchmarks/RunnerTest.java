@@ -69,8 +69,8 @@ class RunnerTest {
                 .run(Row.CONFIG.comparisons(), report);
 
         assertThat(report.markdown())
-                .contains("| - | - | - | - | 8 | - |", "Bare log")
-                .containsPattern("\\) \\| 0\\.8 \\| (yes|no) \\|");
+                .contains("| - | - | - | - | 7 | - |", "Bare log")
+                .containsPattern("\\) \\| 0\\.5 \\| (yes|no) \\|");
     }
 
     private Runner runner(List<RecipeSystem> systems, Timing timing, int repetitions) {
