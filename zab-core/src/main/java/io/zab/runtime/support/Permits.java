@@ -108,9 +108,9 @@ public final class Permits {
         throttle.onUrgent();
     }
 
-    /** Returns whether the lowered limit refuses requests now. */
+    /** Returns whether the limit may be lower than the configured one. */
     public boolean isThrottled() {
-        return isWithheld(false);
+        return throttle.isActive() && (requestsMax > Throttle.REQUESTS_MIN || bytesMax > Throttle.BYTES_MIN);
     }
 
     private boolean isWithheld(boolean local) {

@@ -123,6 +123,13 @@ class ThrottleTest {
     }
 
     @Test
+    void throttleIsReportedAlsoIfTheQueueHasShrunkSinceTheRefusal() {
+        permits.onUrgent();
+        flood(1, 1_000);
+        assertThat(permits.isThrottled()).isTrue();
+    }
+
+    @Test
     void nodeWithoutUrgentOperationsKeepsItsFullLimit() {
         flood(1, 1_000);
         assertThat(flood(1, 1_000)).isEqualTo(FULL);
