@@ -29,6 +29,9 @@ public interface MetricsListener {
      */
     default void onProposal(long submittedNanos, @Nullable Throwable failure) {}
 
+    /** Called when this node is saturated, and delays an accepted proposal until earlier ones have been applied. */
+    default void onProposalDelayed() {}
+
     /**
      * Called when this node starts looking for a leader.
      *

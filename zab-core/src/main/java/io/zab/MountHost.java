@@ -32,7 +32,12 @@ public interface MountHost {
          */
         PRIORITY,
         /** Like {@link #DIRECT}, but the operation may wait until {@link MountHost#flush} or the next heartbeat. */
-        BUFFERED
+        BUFFERED,
+        /**
+         * Like {@link #CONTROL}, but the command may overtake earlier ones that a saturated node delays. Use it only if
+         * that order does not matter, as for a sign of life.
+         */
+        URGENT
     }
 
     /** The number of operations that may be in flight on {@link Lane#CONTROL}. */

@@ -22,6 +22,7 @@ import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.mount.UnnamedWrites;
 import io.zab.runtime.mount.VoterCandidates;
+import io.zab.runtime.request.DelayedProposals;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.StatusBoard;
@@ -31,6 +32,7 @@ import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Permits;
 import io.zab.runtime.support.StopSignal;
+import io.zab.runtime.support.Throttle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -74,6 +76,7 @@ final class MountGate implements ApplyThread.Announcements {
     /** By mount, in submission order. A held proposal also holds back the later ones of its mount. */
     private final Map<Integer, ArrayDeque<PendingProposal>> held = new TreeMap<>();
 
+    private final DelayedProposals delayed;
     private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
     private long warnAtNanos = System.nanoTime() + WARN_AFTER_NANOS;
     private long expiredAtNanos = System.nanoTime();
@@ -135,6 +138,10 @@ final class MountGate implements ApplyThread.Announcements {
         this.reservedPermits = reservedPermits(config);
         this.board = board;
         this.log = log;
+        this.delayed = new DelayedProposals(
+                new Throttle(config.timeouts().followerTimeout(), System::nanoTime),
+                permits::isThrottled,
+                log.metrics()::onDelayed);
         publishMissing();
     }
 
@@ -229,10 +236,27 @@ final class MountGate implements ApplyThread.Announcements {
     void submit(PendingProposal proposal, Peer peer) {
         if (proposal.isAnnouncement()
                 || ((held.isEmpty() || !held.containsKey(proposal.mount())) && isActive(proposal))) {
-            peer.submit(proposal);
+            pass(proposal, peer);
         } else {
             held.computeIfAbsent(proposal.mount(), any -> new ArrayDeque<>()).add(proposal);
         }
+    }
+
+    private void pass(PendingProposal proposal, Peer peer) {
+        if (proposal.isAnnouncement() || delayed.admit(proposal)) {
+            peer.submit(proposal);
+        }
+    }
+
+    /** Begins the peer's graceful shutdown, which waits only for the proposals that it has. */
+    void leave(Peer peer) {
+        delayed.releaseAll(peer::submit);
+        peer.leave();
+    }
+
+    /** Whether proposals wait for earlier ones to be applied. */
+    boolean isDelaying() {
+        return !delayed.isEmpty();
     }
 
     private boolean isActive(PendingProposal proposal) {
@@ -291,7 +315,8 @@ final class MountGate implements ApplyThread.Announcements {
         if (!allActive) {
             followVoters(board.peer().members());
         }
-        if (!held.isEmpty()) {
+        delayed.release(peer::submit);
+        if (!held.isEmpty() || isDelaying()) {
             refuseUnnamedWrites(effects, now);
             releaseHeld(peer, effects, now);
         }
@@ -312,7 +337,7 @@ final class MountGate implements ApplyThread.Announcements {
 
     /** Whether {@link #advance} has no proposal or activation to watch. */
     boolean isIdle() {
-        return allActive && held.isEmpty() && board.peer().ready() && requests.isIdle();
+        return allActive && held.isEmpty() && !isDelaying() && board.peer().ready() && requests.isIdle();
     }
 
     /** During a change, both the old and the new voters must have a mount, because either set may end up deciding. */
@@ -328,6 +353,8 @@ final class MountGate implements ApplyThread.Announcements {
         boolean checkDeadlines = now - expiredAtNanos >= EXPIRY_CHECK_NANOS;
         if (checkDeadlines) {
             expiredAtNanos = now;
+            delayed.removeIf(proposal -> now - proposal.deadlineNanos() >= 0
+                    && expire(proposal, "the node is saturated, and earlier proposals were still waiting", effects));
         }
         for (ArrayDeque<PendingProposal> queue : held.values()) {
             if (checkDeadlines) {
@@ -336,7 +363,7 @@ final class MountGate implements ApplyThread.Announcements {
                 queue.removeIf(proposal -> expireIfLate(proposal, needed, effects, now));
             }
             while (!queue.isEmpty() && isActive(queue.getFirst())) {
-                peer.submit(queue.removeFirst());
+                pass(queue.removeFirst(), peer);
             }
             if (!queue.isEmpty()) {
                 requests.requestIfNeededFor(
@@ -350,13 +377,15 @@ final class MountGate implements ApplyThread.Announcements {
         if (now - proposal.deadlineNanos() < 0) {
             return false;
         }
+        String obstacle = proposal.mount() == 0
+                ? "the voters have not confirmed that they run this state machine"
+                : activation.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());
+        return expire(proposal, obstacle, effects);
+    }
+
+    private boolean expire(PendingProposal proposal, String obstacle, NodeEffects effects) {
         String notReady = board.notReadyReason();
-        String reason = notReady != null
-                ? board.nodeLabel() + " is not ready: " + notReady
-                : proposal.mount() == 0
-                        ? "the voters have not confirmed that they run this state machine"
-                        : activation.describeMissing(
-                                proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());
+        String reason = notReady != null ? board.nodeLabel() + " is not ready: " + notReady : obstacle;
         proposal.fail(() -> new DeadlinePassedException(RequestExceptions.NOT_APPLIED + "the deadline of "
                 + Nanos.millis(proposal.deadline()) + " ms passed; " + reason + ". It is safe to retry"));
         effects.settle(proposal, EXPIRED);
@@ -401,7 +430,7 @@ final class MountGate implements ApplyThread.Announcements {
     private void propose(byte[] payload, Consumer<PendingProposal> kind, long now) {
         Duration deadline = Duration.ofNanos(MountActivation.REPEAT_NANOS);
         PendingProposal proposal = new PendingProposal(payload, deadline, now + deadline.toNanos());
-        proposal.useLane(MountHost.Lane.CONTROL);
+        proposal.useLane(MountHost.Lane.URGENT);
         kind.accept(proposal);
         if (permits.tryTakeControl(reservedPermits) && !mailbox.put(proposal)) {
             permits.releaseControl(1);

@@ -13,7 +13,6 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.DriverControl;
-import io.zab.protocol.Peer;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.CallbackStages;
@@ -348,7 +347,7 @@ final class Node implements ZabNode, DriverControl {
         permits.close();
         // The state machine cannot wait for in-flight requests, because it would have to apply them. Any other second
         // caller, such as a shutdown hook, waits for the first instead of cutting the graceful shutdown short.
-        if (threads.isApplyThread() || !mailbox.put(Peer::leave)) {
+        if (threads.isApplyThread() || !mailbox.put(mounts::leave)) {
             stop.close();
         }
         threads.awaitEnd(now);

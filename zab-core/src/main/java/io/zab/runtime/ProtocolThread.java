@@ -96,6 +96,6 @@ final class ProtocolThread implements Runnable {
                 && effects.changes().relay().isIdle();
         status.afterRound(idle || inputs.isEmpty(), now);
         rounds.runAgainBy(now + (idle ? peer.idleNanos() : roundNanos));
-        return peer.isWaitingForApply();
+        return peer.isWaitingForApply() || mounts.isDelaying();
     }
 }

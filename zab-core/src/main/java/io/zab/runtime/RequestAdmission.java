@@ -99,11 +99,9 @@ final class RequestAdmission {
             return failed(new OverloadedException(
                     RequestExceptions.NOT_APPLIED + tooSlow + ". Back off and retry, or use a longer deadline"));
         }
-        if (!permits.tryTake(operation.size(), operation.isLocal())) {
-            ZabException refusal = awaitCapacity(operation, prefix);
-            if (refusal != null) {
-                return failed(refusal);
-            }
+        ZabException refusal = takePermit(operation, prefix);
+        if (refusal != null) {
+            return failed(refusal);
         }
         if (operation.lane() == Lane.PRIORITY) {
             operation.useLane(Lane.DIRECT); // It was too large for a permit of the priority lane.
@@ -150,15 +148,21 @@ final class RequestAdmission {
     }
 
     /** Returns null once a permit is taken, or the exception to fail with. */
-    private @Nullable ZabException awaitCapacity(PendingOperation<?> operation, String prefix) {
+    private @Nullable ZabException takePermit(PendingOperation<?> operation, String prefix) {
         // The apply thread and callbacks release the permits, so they must not wait for one.
         if (!waitForRoom
                 || operation.lane() == Lane.DIRECT
                 || operation.lane() == Lane.PRIORITY
                 || operation.lane() == Lane.BUFFERED
                 || threads.isApplicationThread()) {
+            if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {
+                return null;
+            }
             RuntimeMark.REJECTED_AS_OVERLOADED.hit();
             return exceptions.overloaded(prefix, operation.isLocal(), "");
+        }
+        if (permits.tryTake(operation.size(), operation.isLocal())) {
+            return null;
         }
         RuntimeMark.WAITED_FOR_CAPACITY.hit();
         try {
@@ -167,6 +171,9 @@ final class RequestAdmission {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {
+                return null;
+            }
             return exceptions.overloaded(
                     prefix, operation.isLocal(), "; the thread was interrupted while waiting for capacity");
         }

@@ -27,6 +27,7 @@ final class EventMeters implements MetricsListener {
     private final LongAdder notApplied;
     private final LongAdder unknown;
     private final LongAdder resultLost;
+    private final LongAdder delayed;
     private final Sampler sampler;
     private final Timer commits;
     private final Timer fsyncs;
@@ -47,6 +48,7 @@ final class EventMeters implements MetricsListener {
         notApplied = proposals(meters, "not_applied");
         unknown = proposals(meters, "unknown");
         resultLost = proposals(meters, "result_lost");
+        delayed = meters.adder("zab.proposals.delayed", "Proposals that this node delayed because it was saturated");
         sampler = new Sampler(applied::sum, System.nanoTime());
         commits = meters.timer(
                 "zab.commit.latency", "Time from a proposal to its result, sampled under load", LATENCY_BUCKETS);
@@ -104,6 +106,11 @@ final class EventMeters implements MetricsListener {
         } else {
             unknown.increment();
         }
+    }
+
+    @Override
+    public void onProposalDelayed() {
+        delayed.increment();
     }
 
     @Override

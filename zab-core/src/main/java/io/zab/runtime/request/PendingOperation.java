@@ -28,6 +28,7 @@ public abstract class PendingOperation<T extends @Nullable Object> {
     private final long deadlineNanos;
     private final AtomicInteger marks = new AtomicInteger();
     private Lane lane = Lane.DEFAULT;
+    private boolean urgent;
     /** The progress of the callback executor if one of its callbacks made this request, else -1. */
     private long callback = -1;
 
@@ -78,7 +79,13 @@ public abstract class PendingOperation<T extends @Nullable Object> {
 
     /** To be called before it is admitted. */
     public void useLane(Lane chosen) {
-        lane = chosen;
+        urgent = chosen == Lane.URGENT;
+        lane = urgent ? Lane.CONTROL : chosen;
+    }
+
+    /** Whether it may overtake delayed proposals. In every other way, its lane is {@link Lane#CONTROL}. */
+    boolean isUrgent() {
+        return urgent;
     }
 
     public Duration deadline() {

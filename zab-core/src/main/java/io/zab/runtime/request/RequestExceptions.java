@@ -59,8 +59,7 @@ public final class RequestExceptions {
                         + permits.requestsMax()
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
-                        + permits.bytesMax() + " bytes"
-                        + (permits.isThrottled() ? ", but less while writers keep the node saturated" : "");
+                        + permits.bytesMax() + " bytes";
         return new OverloadedException(
                 prefix + taken + how + ". Phase: not accepted. Retry when some have completed, or raise " + limits);
     }

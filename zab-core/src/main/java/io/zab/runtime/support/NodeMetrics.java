@@ -72,6 +72,11 @@ public final class NodeMetrics implements NodeListener {
         }
     }
 
+    /** Protocol thread. */
+    public void onDelayed() {
+        publish(MetricsListener::onProposalDelayed);
+    }
+
     /** Log thread. */
     public Span beginFsync() {
         JfrEvents jfr = recording.events();

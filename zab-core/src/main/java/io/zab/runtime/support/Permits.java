@@ -53,7 +53,7 @@ public final class Permits {
         }
     }
 
-    /** Takes a permit if one is available. */
+    /** Takes a permit for a caller that can wait, unless the throttle withholds it. */
     public boolean tryTake(int size, boolean local) {
         return !isWithheld(local) && tryTakeUnthrottled(size, local);
     }
@@ -73,7 +73,8 @@ public final class Permits {
         priorityBytes.addAndGet(-size);
     }
 
-    private boolean tryTakeUnthrottled(int size, boolean local) {
+    /** Takes a permit if the configured limit allows it. */
+    public boolean tryTakeUnthrottled(int size, boolean local) {
         if (tryAcquire(size, local)) {
             return true;
         }
@@ -108,7 +109,7 @@ public final class Permits {
         throttle.onUrgent();
     }
 
-    /** Returns whether the limit may be lower than the configured one. */
+    /** Returns whether the node has overflowed recently, and has urgent operations to protect. */
     public boolean isThrottled() {
         return throttle.isActive() && (requestsMax > Throttle.REQUESTS_MIN || bytesMax > Throttle.BYTES_MIN);
     }

@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lowers the request limit of a saturated node, so that its queue adds only a fraction of the follower timeout to the
- * latency. All lanes share one order, so a full queue would delay lease renewals and job starts, possibly by seconds.
+ * Finds how many requests a saturated node can run, so that they add only a fraction of the follower timeout to the
+ * latency. A full queue would delay lease renewals, possibly by seconds. A request that it refuses does not fail: its
+ * caller waits for a permit, or else the node delays it.
  *
  * <p>It acts only once the full limit has refused a request, so a burst within that limit is admitted whole. It leaves
  * a node without urgent operations alone. A refusal starts a sample, which lasts until the requests that were
  * outstanding then have completed. So idle time never counts as slowness. Thread-safe.
  */
-final class Throttle {
+public final class Throttle {
     /**
      * Requests outside the priority lane are always admitted up to these amounts. That keeps batches large, and
      * priority commands cannot starve them.
@@ -43,17 +44,17 @@ final class Throttle {
     /** The latency that no lower limit can avoid, such as that of a slow network or disk. */
     private long baseNanos;
 
-    Throttle(Duration followerTimeout, LongSupplier clock) {
+    public Throttle(Duration followerTimeout, LongSupplier clock) {
         this.timeoutNanos = followerTimeout.toNanos();
         this.clock = clock;
         this.urgentUntil = clock.getAsLong();
     }
 
-    void onUrgent() {
+    public void onUrgent() {
         urgentUntil = clock.getAsLong() + URGENT_TIMEOUTS * timeoutNanos;
     }
 
-    boolean isActive() {
+    public boolean isActive() {
         return limit != OFF;
     }
 
@@ -63,7 +64,7 @@ final class Throttle {
      * @param ordinary the part of {@code requests} that is outside the priority lane
      * @param bytes the size of that part
      */
-    void onRefused(int requests, int ordinary, long bytes) {
+    public void onRefused(int requests, int ordinary, long bytes) {
         long now = clock.getAsLong();
         refusedAt = now;
         if (remaining <= 0 && !hasLapsed(now)) {
@@ -92,19 +93,24 @@ final class Throttle {
     }
 
     /** Returns whether a request must be refused. The arguments are those of {@link #onRefused}. */
-    boolean refuses(int requests, int ordinary, long bytes) {
-        if (requests < limit || (ordinary < REQUESTS_MIN && bytes < BYTES_MIN) || hasLapsed(clock.getAsLong())) {
+    public boolean refuses(int requests, int ordinary, long bytes) {
+        if (requests < limit || !exceedsMinimum(ordinary, bytes) || hasLapsed(clock.getAsLong())) {
             return false;
         }
         onRefused(requests, ordinary, bytes);
         return true;
     }
 
+    /** Returns whether one more request would exceed what is always admitted. */
+    public static boolean exceedsMinimum(int requests, long bytes) {
+        return requests >= REQUESTS_MIN || bytes >= BYTES_MIN;
+    }
+
     private boolean hasLapsed(long now) {
         return now - refusedAt >= QUIET_TIMEOUTS * timeoutNanos || now - urgentUntil >= 0;
     }
 
-    void onCompleted(int requests, int outstanding) {
+    public void onCompleted(int requests, int outstanding) {
         if (isActive()) {
             measure(requests, outstanding);
         }

@@ -210,7 +210,11 @@ final class RecipeRun implements Workload {
 
     boolean rejects(MountHost.Lane lane) {
         boolean ordinary = lane == MountHost.Lane.DIRECT || lane == MountHost.Lane.DIRECT_WAITING;
-        return saturated && isLoaded() && lane != MountHost.Lane.CONTROL && (ordinary || oneIn(10));
+        return saturated
+                && isLoaded()
+                && lane != MountHost.Lane.CONTROL
+                && lane != MountHost.Lane.URGENT
+                && (ordinary || oneIn(10));
     }
 
     int activeVersion() {

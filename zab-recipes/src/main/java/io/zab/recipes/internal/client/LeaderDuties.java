@@ -292,6 +292,6 @@ final class LeaderDuties {
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        client.host().propose(record, MountHost.Lane.CONTROL, client.settings().proposeTimeout(), completion);
+        client.host().propose(record, MountHost.Lane.URGENT, client.settings().proposeTimeout(), completion);
     }
 }

@@ -156,7 +156,7 @@ public final class SessionKeeper {
 
     private void refute(Attempt attempt, long suspicion) {
         byte[] refute = client.state().sessions().encode(new Sessions.Command.Refute(attempt.id, suspicion));
-        client.host().propose(refute, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {
+        client.host().propose(refute, MountHost.Lane.URGENT, client.settings().lease(), (result, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
                 if (attempt.unlimited) {

@@ -257,6 +257,6 @@ final class VoterClock {
     }
 
     private void propose(JobCommand command, Duration deadline, RecipeHost.Completion completion) {
-        client.host().propose(jobs.encode(command), MountHost.Lane.CONTROL, deadline, completion);
+        client.host().propose(jobs.encode(command), MountHost.Lane.URGENT, deadline, completion);
     }
 }

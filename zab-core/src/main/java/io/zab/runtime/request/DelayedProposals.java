@@ -1,0 +1,84 @@
+package io.zab.runtime.request;
+
+import io.zab.MountHost.Lane;
+import io.zab.runtime.support.Throttle;
+import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Keeps a saturated node's surplus proposals from the peer, so that lease renewals and {@link Lane#URGENT} commands do
+ * not queue behind them. All other proposals reach the peer in submission order. Each holds a permit, which bounds both
+ * queues. Confined to the protocol thread.
+ */
+public final class DelayedProposals {
+    private final Throttle throttle;
+    private final BooleanSupplier saturated;
+    private final Runnable onDelayed;
+    private final ArrayDeque<PendingProposal> delayed = new ArrayDeque<>();
+    /** What the peer has received since the node became saturated, from the oldest proposal without an outcome. */
+    private final ArrayDeque<PendingProposal> running = new ArrayDeque<>();
+
+    private long runningBytes;
+
+    public DelayedProposals(Throttle throttle, BooleanSupplier saturated, Runnable onDelayed) {
+        this.throttle = throttle;
+        this.saturated = saturated;
+        this.onDelayed = onDelayed;
+    }
+
+    /** Returns whether the peer may have the proposal now. Otherwise {@link #release} passes it on later. */
+    public boolean admit(PendingProposal proposal) {
+        if (proposal.isUrgent() || (delayed.isEmpty() && tryStart(proposal))) {
+            return true;
+        }
+        delayed.add(proposal);
+        onDelayed.run();
+        return false;
+    }
+
+    /** Passes on the proposals for which there is capacity now. */
+    public void release(Consumer<PendingProposal> peer) {
+        int before = running.size();
+        while (!running.isEmpty() && running.getFirst().isDecided()) {
+            runningBytes -= running.removeFirst().size();
+        }
+        throttle.onCompleted(before - running.size(), running.size());
+        while (!delayed.isEmpty() && tryStart(delayed.getFirst())) {
+            peer.accept(delayed.removeFirst());
+        }
+    }
+
+    private boolean tryStart(PendingProposal proposal) {
+        int count = running.size();
+        if (saturated.getAsBoolean()) {
+            throttle.onUrgent();
+            if (!throttle.isActive() && Throttle.exceedsMinimum(count, runningBytes)) {
+                throttle.onRefused(count, count, runningBytes);
+            }
+        } else if (!throttle.isActive()) {
+            return true;
+        }
+        if (throttle.refuses(count, count, runningBytes)) {
+            return false;
+        }
+        running.add(proposal);
+        runningBytes += proposal.size();
+        return true;
+    }
+
+    /** Passes on every proposal, so that a graceful shutdown waits for them. */
+    public void releaseAll(Consumer<PendingProposal> peer) {
+        delayed.forEach(peer);
+        delayed.clear();
+    }
+
+    public void removeIf(Predicate<PendingProposal> expired) {
+        delayed.removeIf(expired);
+    }
+
+    public boolean isEmpty() {
+        return delayed.isEmpty();
+    }
+}
