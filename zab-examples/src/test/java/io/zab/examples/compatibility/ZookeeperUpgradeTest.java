@@ -92,7 +92,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
             client(1).create("/probe", null, acl, CreateMode.PERSISTENT);
             FourLetterWordMain.send4LetterWord("127.0.0.1", ports.get(0), "mntr")
                     .lines()
-                    .filter(line -> line.startsWith("zk_approximate_data_size"))
+                    .filter(line -> line.startsWith("zk_tree_bytes"))
                     .forEach(sizes::add);
             client(1).delete("/probe", -1);
         }

@@ -45,7 +45,7 @@ final class StateChecks {
 
     private static List<Object> derivedFrom(Tree tree) {
         TreeIndex index = tree.index();
-        List<Object> values = new ArrayList<>(List.of(index.bytes(), index.ephemeralCount()));
+        List<Object> values = new ArrayList<>(List.of(index.bytes(), index.dataSize(), index.ephemeralCount()));
         index.expiring().forEach(path -> values.add(path.key()));
         index.ephemerals().forEach(session -> {
             values.add(session.key());

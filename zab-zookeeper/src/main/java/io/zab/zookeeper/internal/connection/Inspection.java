@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.connection;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,18 @@ public final class Inspection {
             chars += path.charAt(i) < ' ' || path.charAt(i) > '~' ? 6 : 1;
         }
         return admit(chars);
+    }
+
+    public long dataSize() {
+        return server.state().tree().index().dataSize();
+    }
+
+    public long treeBytesMax() {
+        return server.settings().treeBytesMax();
+    }
+
+    public Duration followerTimeout() {
+        return Duration.ofNanos(server.settings().timing().followerTimeout());
     }
 
     public Durations readLatency() {

@@ -90,7 +90,9 @@ final class Metrics implements MetricsListener {
         values.put("znode_count", status.nodes());
         values.put("watch_count", status.watches());
         values.put("ephemerals_count", status.ephemeralNodes());
-        values.put("approximate_data_size", status.treeBytes());
+        values.put("approximate_data_size", server.dataSize());
+        values.put("tree_bytes", status.treeBytes());
+        values.put("tree_limit_bytes", server.treeBytesMax());
         values.put("global_sessions", status.sessions());
         addFileDescriptors(values);
         addEnsemble(values, server);
@@ -128,13 +130,11 @@ final class Metrics implements MetricsListener {
         values.put("peer_state", (node.status().leader() == null ? "looking" : role) + " - " + phase());
         values.put("quorum_size", node.admin().members().voters().size());
         if (mode.equals("leader")) {
-            List<NodeStatus.Peer> followers = node.status().peers();
-            List<NodeStatus.Peer> observers = node.admin().observerProgress();
-            values.put(
-                    "learners",
-                    Stream.concat(followers.stream(), observers.stream())
-                            .filter(NodeStatus.Peer::connected)
-                            .count());
+            List<NodeStatus.Peer> followers =
+                    heardWithin(server.followerTimeout(), node.status().peers());
+            List<NodeStatus.Peer> observers =
+                    heardWithin(server.followerTimeout(), node.admin().observerProgress());
+            values.put("learners", (long) followers.size() + observers.size());
             values.put("synced_followers", synced(followers).count());
             values.put(
                     "synced_non_voting_followers",
@@ -145,8 +145,15 @@ final class Metrics implements MetricsListener {
         }
     }
 
+    /** ZooKeeper drops a learner after {@code syncLimit}, but a silent link stays open for twice as long. */
+    private static List<NodeStatus.Peer> heardWithin(Duration timeout, List<NodeStatus.Peer> peers) {
+        return peers.stream()
+                .filter(peer -> peer.lastContact() != null && peer.lastContact().compareTo(timeout) <= 0)
+                .toList();
+    }
+
     private static Stream<NodeStatus.Peer> synced(List<NodeStatus.Peer> peers) {
-        return peers.stream().filter(peer -> peer.connected() && peer.acknowledged() != null);
+        return peers.stream().filter(peer -> peer.acknowledged() != null);
     }
 
     private static void addSummary(Map<String, Object> values, String name, Durations times) {

@@ -76,16 +76,21 @@ public final class TreeFormat {
         StringBuilder path = new StringBuilder();
         TreeIndex index = TreeIndex.EMPTY;
         long plainBytes = 0;
+        long plainSize = 0;
         while (true) {
             JuteReader in = blocks.next();
             String name = in.readString();
             ZNode node = ZNode.readFields(in, readAcl(in, acls));
             int childCount = in.readInt();
+            long size = (long) Math.max(ZPaths.ROOT.length(), path.length() + name.length()) + node.dataLength();
             if (node.lifetime() == ZNode.PERSISTENT && node.acl().equals(Acl.OPEN)) {
                 plainBytes += node.bytes(Strings.heapBytes(name), 0);
+                plainSize += size;
             } else if (node.lifetime() == ZNode.PERSISTENT) {
                 index = index.grow(
-                        node.bytes(Strings.heapBytes(name), 0), index.acls().add(node.acl()));
+                        node.bytes(Strings.heapBytes(name), 0),
+                        size,
+                        index.acls().add(node.acl()));
             } else {
                 index = index.add(path + name, node);
             }
@@ -110,7 +115,7 @@ public final class TreeFormat {
                 path.setLength(path.length() - name.length() - 1);
             }
             if (open.isEmpty()) {
-                return new Tree(node, index.grow(plainBytes, index.acls()));
+                return new Tree(node, index.grow(plainBytes, plainSize, index.acls()));
             }
         }
     }

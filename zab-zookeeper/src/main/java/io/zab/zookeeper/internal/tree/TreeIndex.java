@@ -11,6 +11,7 @@ import java.util.Objects;
  * @param ephemerals the paths of the ephemeral nodes, by session
  * @param expiring the paths of the container and TTL nodes
  * @param unsharedBytes the charge of the nodes if each had its own copy of its ACL
+ * @param dataSize the length of all paths and data, which is ZooKeeper's measure of a tree
  * @param version the version of the mount whose charges apply
  */
 public record TreeIndex(
@@ -18,9 +19,11 @@ public record TreeIndex(
         int ephemeralCount,
         PersistentMap<String, Boolean> expiring,
         long unsharedBytes,
+        long dataSize,
         AclTable acls,
         int version) {
-    static final TreeIndex EMPTY = new TreeIndex(PersistentMap.empty(), 0, PersistentMap.empty(), 0, AclTable.EMPTY, 1);
+    static final TreeIndex EMPTY =
+            new TreeIndex(PersistentMap.empty(), 0, PersistentMap.empty(), 0, 0, AclTable.EMPTY, 1);
 
     /** Returns what the nodes count towards the tree's limit. */
     public long bytes() {
@@ -33,6 +36,7 @@ public record TreeIndex(
 
     TreeIndex add(String path, ZNode node) {
         long total = unsharedBytes + charge(path, node);
+        long size = dataSize + path.length() + node.dataLength();
         long lifetime = node.lifetime();
         if (node.isEphemeral()) {
             return new TreeIndex(
@@ -40,6 +44,7 @@ public record TreeIndex(
                     ephemeralCount + 1,
                     expiring,
                     total,
+                    size,
                     acls.add(node.acl()),
                     version);
         }
@@ -48,12 +53,14 @@ public record TreeIndex(
                 ephemeralCount,
                 lifetime == ZNode.PERSISTENT ? expiring : expiring.put(path, true),
                 total,
+                size,
                 acls.add(node.acl()),
                 version);
     }
 
     TreeIndex remove(String path, ZNode node) {
         long total = unsharedBytes - charge(path, node);
+        long size = dataSize - path.length() - node.dataLength();
         long lifetime = node.lifetime();
         if (node.isEphemeral()) {
             PersistentMap<String, Boolean> rest = ephemeralsOf(lifetime).remove(path);
@@ -62,6 +69,7 @@ public record TreeIndex(
                     ephemeralCount - 1,
                     expiring,
                     total,
+                    size,
                     acls.remove(node.acl()),
                     version);
         }
@@ -70,6 +78,7 @@ public record TreeIndex(
                 ephemeralCount,
                 lifetime == ZNode.PERSISTENT ? expiring : expiring.remove(path),
                 total,
+                size,
                 acls.remove(node.acl()),
                 version);
     }
@@ -77,15 +86,17 @@ public record TreeIndex(
     TreeIndex update(ZNode old, ZNode node) {
         return grow(
                 node.bytes(0, 0) - old.bytes(0, 0),
+                (long) node.dataLength() - old.dataLength(),
                 old.acl().equals(node.acl()) ? acls : acls.remove(old.acl()).add(node.acl()));
     }
 
-    TreeIndex grow(long more, AclTable newAcls) {
-        return new TreeIndex(ephemerals, ephemeralCount, expiring, unsharedBytes + more, newAcls, version);
+    TreeIndex grow(long more, long moreData, AclTable newAcls) {
+        return new TreeIndex(
+                ephemerals, ephemeralCount, expiring, unsharedBytes + more, dataSize + moreData, newAcls, version);
     }
 
     TreeIndex withVersion(int newVersion) {
-        return new TreeIndex(ephemerals, ephemeralCount, expiring, unsharedBytes, acls, newVersion);
+        return new TreeIndex(ephemerals, ephemeralCount, expiring, unsharedBytes, dataSize, acls, newVersion);
     }
 
     public static long charge(String path, ZNode node) {

@@ -68,6 +68,7 @@ class FourLetterWordsTest {
                         "zk_server_state\tstandalone",
                         "zk_znode_count\t5",
                         "zk_watch_count\t1",
+                        "zk_approximate_data_size\t" + (44 + "/a".length() + "initial".length()),
                         "zk_ephemerals_count\t1",
                         "zk_global_sessions\t1");
     }

@@ -45,6 +45,7 @@ class ServerClusterTest {
             ZkServerBuilder server = ZkServer.builder()
                     .sessionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(40))
                     .failOverWithinSessions(true)
+                    .fourLetterWords(Set.of("srvr", "ruok"))
                     .reapInterval(Duration.ofMillis(100));
             if (!withoutPort.contains(id)) {
                 server.bind(SingleNode.HOST, 0);
@@ -253,5 +254,34 @@ class ServerClusterTest {
 
             assertThat(client.call(create(1, "/a", EPHEMERAL)).error()).isZero();
         }
+    }
+
+    @Test
+    void ruokCommandReportsALostQuorumButTheWordStillPasses() throws Exception {
+        start();
+        cluster.kill(2);
+        cluster.kill(3);
+        cluster.await(() -> !status(1).serving());
+
+        assertThat(cluster.get(1).zk().report("ruok").orElseThrow()).containsKey("error");
+        assertThat(RawClient.ask(address(1), "ruok")).isEqualTo("imok");
+    }
+
+    @Test
+    void followerIsNotSyncedOnceItIsSilentForTheFollowerTimeout() {
+        Duration timeout = Duration.ofSeconds(2);
+        start(
+                builder -> builder.timeouts(new Timeouts(Duration.ofMillis(100), timeout, timeout.minusMillis(100))),
+                Set.of());
+        int leader = cluster.awaitLeader();
+        cluster.awaitConverged();
+        cluster.pause(cluster.others(leader).get(0));
+        cluster.await(() -> cluster.node(leader).status().peers().stream()
+                .anyMatch(
+                        peer -> peer.lastContact() == null || peer.lastContact().compareTo(timeout) > 0));
+
+        assertThat(cluster.get(leader).zk().report("mntr").orElseThrow())
+                .doesNotContainEntry("synced_followers", 2L)
+                .doesNotContainEntry("learners", 2L);
     }
 }
