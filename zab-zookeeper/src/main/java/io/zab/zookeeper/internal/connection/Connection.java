@@ -28,6 +28,9 @@ public final class Connection implements OwnedSession.Attachment {
     /** The read that completes a request can bring this much of the following ones. */
     private static final int READ_BYTES_MAX = 64 * 1024;
 
+    /** The length of a request without a body, such as a ping. It needs no turn. */
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
     private static final int PLAIN_BYTES = 4 * 1024;
     private static final int SECURE_BYTES = 12 * 1024;
     private static final int SECURE_HANDSHAKE_BYTES = 48 * 1024;
@@ -57,6 +60,8 @@ public final class Connection implements OwnedSession.Attachment {
     long received;
     long sent;
     boolean flushQueued;
+    boolean waitsForTurn;
+    long lastTurnNanos;
 
     private final Frontend server;
     private final FrameBuffer input = new FrameBuffer();
@@ -161,6 +166,7 @@ public final class Connection implements OwnedSession.Attachment {
             refuse("it sent a malformed frame: " + e.getMessage());
         } finally {
             processing = false;
+            server.turns().stopTiming();
         }
         changed();
     }
@@ -198,6 +204,7 @@ public final class Connection implements OwnedSession.Attachment {
     private boolean acceptsFrames() {
         return phase == Phase.NEW
                 || (phase == Phase.OPEN
+                        && !waitsForTurn
                         && !isCongested()
                         && Objects.requireNonNull(pipeline).acceptsRequests());
     }
@@ -220,6 +227,9 @@ public final class Connection implements OwnedSession.Attachment {
         }
         if (input.size() < Integer.BYTES + length) {
             return false;
+        }
+        if (pipeline != null && length > HEADER_BYTES && !server.turns().admit(this)) {
+            return true;
         }
         JuteReader frame = input.take(length);
         receivingLarge = false;
@@ -259,7 +269,9 @@ public final class Connection implements OwnedSession.Attachment {
 
     @Override
     public boolean isHeldBack() {
-        return pipeline != null && (pipeline.waitsForLog() || server.memory().isWaiting(this)) && !isCongested();
+        return pipeline != null
+                && (waitsForTurn || pipeline.waitsForLog() || server.memory().isWaiting(this))
+                && !isCongested();
     }
 
     // ---- Output
@@ -336,6 +348,7 @@ public final class Connection implements OwnedSession.Attachment {
             }
             boolean wasCongested = isCongested();
             share = server.memory().share();
+            long queued = output.size();
             output.sendTo(channel, share);
             if (session != null) {
                 // The process may have paused since it last read the clock.
@@ -346,8 +359,12 @@ public final class Connection implements OwnedSession.Attachment {
             if (wasCongested && !isCongested()) {
                 server.connections().resumeLater(this);
             }
+            if (!server.turns().countSent(queued - output.size()) && output.size() > 0) {
+                server.connections().resumeLater(this);
+                break;
+            }
         }
-        if (phase == Phase.FINISHING && channel.unsentBytes() == 0) {
+        if (phase == Phase.FINISHING && unsentBytes() == 0) {
             close("it has sent its last reply");
         } else {
             updateReading();
@@ -403,7 +420,7 @@ public final class Connection implements OwnedSession.Attachment {
             Pipeline requests = Objects.requireNonNull(pipeline);
             requests.session().onHeard();
             if (phase == Phase.OPEN
-                    && (!reading || server.memory().isWaiting(this))
+                    && (!reading || waitsForTurn || server.memory().isWaiting(this))
                     && output.size() == 0
                     && requests.session().isPingDue()) {
                 requests.ping();
@@ -438,6 +455,7 @@ public final class Connection implements OwnedSession.Attachment {
             pipeline.abandon();
         }
         channel.close();
+        server.turns().remove(this);
         server.memory().onClosed(this);
         server.connections().onClosed(this);
     }

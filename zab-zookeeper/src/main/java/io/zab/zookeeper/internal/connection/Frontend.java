@@ -31,6 +31,8 @@ public final class Frontend {
     private final ClientMemory memory = new ClientMemory(this, watches);
     private final LowDisk lowDisk = new LowDisk(this);
     private final SessionOwner owner;
+    private final Turns turns;
+    private final Listings listings;
     private final Reads reads;
     private final Warnings warnings;
     private long now;
@@ -44,7 +46,9 @@ public final class Frontend {
         this.words = words;
         this.connections = new Connections(settings, watches);
         this.owner = new SessionOwner(host, settings.timing(), settings.peer(), this::onBarrier);
-        this.reads = new Reads(owner::state, watches);
+        this.turns = new Turns(host);
+        this.listings = new Listings(settings.clientBytesMax() / 8);
+        this.reads = new Reads(owner::state, watches, listings);
         this.warnings = new Warnings(host);
         this.now = host.nanoTime();
     }
@@ -107,6 +111,7 @@ public final class Frontend {
     /** Resets the state. Every connection closes because it has missed events; its client sets its watches again. */
     public void onRestored(State state) {
         closeAll("this node has skipped changes of the tree");
+        listings.clear();
         owner.restore(state);
     }
 
@@ -146,6 +151,7 @@ public final class Frontend {
         connections.onCapacity();
         connections.tick();
         memory.tick();
+        listings.clear();
     }
 
     /** After a tick, returns whether the next may wait for {@link Timing#idleTick}, unless an event comes first. */
@@ -161,12 +167,13 @@ public final class Frontend {
         }
         connections.flush();
         memory.advanceLines();
-        return connections.hasWorkLeft();
+        return connections.hasWorkLeft() || turns.anyWaits();
     }
 
-    /** Continues the connections that stopped to let their replies be sent. */
+    /** Starts the next turn, which continues the connections that had to stop. Poll the sockets first. */
     public void resume() {
         advance();
+        turns.next();
         connections.resume();
     }
 
@@ -281,6 +288,10 @@ public final class Frontend {
 
     Handshakes handshakes() {
         return handshakes;
+    }
+
+    Turns turns() {
+        return turns;
     }
 
     Reads reads() {

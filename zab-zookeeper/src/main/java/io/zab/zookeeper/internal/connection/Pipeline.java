@@ -81,6 +81,9 @@ final class Pipeline {
     /** Also counts the queued writes and the expected replies. It decides when to stop reading. */
     private long bytes;
 
+    /** The expected replies to the queued reads since the last write. The next write forces them out, outside any turn. */
+    private int forcedBytes;
+
     private int largestWrite;
     private int lastSequence;
     private int receivedOpCode;
@@ -237,12 +240,14 @@ final class Pipeline {
             return;
         }
         // A later write forces this reply out, so its size must count before that write is read.
-        int expected = Math.max(largestWrite, server.reads().expectedBytes(request, session.id()));
+        int present = server.reads().expectedBytes(request, session.id());
+        int expected = Math.max(largestWrite, present);
         int length = body.remaining();
         boolean decoded = length <= DECODED_BYTES_MAX;
         Supplier<Request.Read> kept = decoded ? () -> request : decodeLater(opCode, body);
         Pending pending = enqueue(xid, decoded ? DECODED_FACTOR * length : length, expected);
         pending.replyBytes = expected;
+        forcedBytes = (int) Math.min(bytes, (long) forcedBytes + present);
         server.memory().expectedBytes += expected;
         pending.answer = () -> server.reads().answer(kept.get(), connection, session.id(), caller);
         answerReady();
@@ -274,7 +279,11 @@ final class Pipeline {
                 body);
         int operations = request instanceof Request.Multi multi ? multi.parts().size() : 1;
         unsubmitted = new UnsubmittedWrite(
-                pending, command, WriteWindow.workOf(operations, command.length), LowDisk.onlyDeletes(request));
+                pending,
+                command,
+                WriteWindow.workOf(operations, command.length + forcedBytes),
+                LowDisk.onlyDeletes(request));
+        forcedBytes = 0;
         // A write that passed the waiting ones could take the capacity that a large one needs, for ever.
         if (server.connections().anyWaitsForCapacity() || !retryWrite()) {
             server.connections().waitForCapacity(connection);
@@ -369,6 +378,9 @@ final class Pipeline {
                 server.connections().waitForBarrier(connection);
                 return;
             }
+            if (head.retained > 0 && !server.turns().admit(connection)) {
+                return;
+            }
             waitsForMemory = !server.memory().admitReply(connection, head.replyBytes);
             if (waitsForMemory) {
                 return;
@@ -428,6 +440,7 @@ final class Pipeline {
         bytes -= head.bytes;
         retainedBytes -= head.retained;
         largestWrite = queue.isEmpty() ? 0 : largestWrite;
+        forcedBytes = queue.isEmpty() ? 0 : forcedBytes;
         server.counters().outstanding--;
         release(head);
         if (!head.movesClient) {

@@ -32,10 +32,12 @@ final class Reads {
 
     private final Supplier<State> state;
     private final Watches watches;
+    private final Listings listings;
 
-    Reads(Supplier<State> state, Watches watches) {
+    Reads(Supplier<State> state, Watches watches, Listings listings) {
         this.state = state;
         this.watches = watches;
+        this.listings = listings;
     }
 
     /** Estimates the size of the reply, if the tree stays as it is. */
@@ -88,7 +90,7 @@ final class Reads {
         } else if (request instanceof Request.GetChildren get) {
             ZNode node = readable(tree, get.path(), access);
             watchIf(get.watch(), connection, get.path(), Watches.CHILDREN);
-            return out -> writeChildren(node, get.withStat(), out);
+            return out -> writeChildren(get, node, out);
         } else if (request instanceof Request.GetAcl get) {
             ZNode node = tree.require(get.path());
             access.require(AclEntry.READ | AclEntry.ADMIN, node.acl());
@@ -149,10 +151,9 @@ final class Reads {
         return node::writeStat;
     }
 
-    private static void writeChildren(ZNode node, boolean withStat, JuteWriter out) {
-        out.writeInt(node.children().size());
-        node.children().forEach(child -> out.writeString(child.key()));
-        if (withStat) {
+    private void writeChildren(Request.GetChildren request, ZNode node, JuteWriter out) {
+        listings.write(request.path(), node, out);
+        if (request.withStat()) {
             node.writeStat(out);
         }
     }

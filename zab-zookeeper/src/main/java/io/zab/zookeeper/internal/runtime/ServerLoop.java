@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.zab.MountHost;
 import io.zab.zookeeper.ZkServer;
@@ -15,9 +16,11 @@ import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.session.Timing;
 import io.zab.zookeeper.internal.state.State;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +33,8 @@ import org.slf4j.LoggerFactory;
 final class ServerLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
     private static final long WAIT_SECONDS = 5;
-    /** A long batch of commands sends its events at this interval, so that they do not pile up. */
-    private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The time for commands and their events in one turn. */
+    private static final long INBOX_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final MountHost node;
     private final EventLoopGroup group;
@@ -40,10 +43,15 @@ final class ServerLoop {
     private final NodeHost host;
     private final Frontend frontend;
     private final Set<Channel> channels = new HashSet<>();
+    private final Set<Promise<?>> queries = ConcurrentHashMap.newKeySet();
     private final Timing timing;
     /** The next tick, while the server is idle. Any event brings it forward. */
     private @Nullable Future<?> idleTick;
 
+    /** The items that have left the inbox, and wait for the next turn. */
+    private final ArrayDeque<Inbox.Item> batch = new ArrayDeque<>();
+
+    private long inboxNanos;
     private boolean resumeQueued;
     private boolean draining;
     private volatile boolean stopped;
@@ -129,24 +137,32 @@ final class ServerLoop {
         guarded(frontend.leader()::reap);
     }
 
-    /** Brings the frontend up to date. It precedes each socket read, tick and query, because not every write wakes this thread. */
+    /**
+     * Brings the frontend up to date, as far as this turn allows. It precedes each socket read and tick, because not
+     * every write wakes this thread.
+     */
     void drain() {
         // A flush within a batch can make Netty deliver a read, which must not start the next batch.
-        if (!draining && !inbox.isEmpty()) {
+        if (!draining && inboxNanos < INBOX_NANOS && !(batch.isEmpty() && inbox.isEmpty())) {
             draining = true;
-            essential(this::handleBatch).run();
+            essential(() -> {
+                        handleBatch();
+                        if (batch.isEmpty()) {
+                            batch.addAll(inbox.take());
+                            handleBatch();
+                        }
+                        flush();
+                    })
+                    .run();
             draining = false;
         }
     }
 
     private void handleBatch() {
         frontend.advance();
-        long flushedAt = System.nanoTime();
-        for (Inbox.Item item : inbox.take()) {
-            if (System.nanoTime() - flushedAt >= FLUSH_NANOS) {
-                flush();
-                flushedAt = System.nanoTime();
-            }
+        while (!batch.isEmpty() && inboxNanos < INBOX_NANOS) {
+            long began = System.nanoTime();
+            Inbox.Item item = batch.removeFirst();
             try {
                 if (item instanceof Inbox.Applied applied) {
                     frontend.onApplied(applied.command());
@@ -158,8 +174,8 @@ final class ServerLoop {
             } catch (RuntimeException | Error e) {
                 recover(e, stateAfter(item));
             }
+            inboxNanos += System.nanoTime() - began;
         }
-        flush();
     }
 
     private State stateAfter(Inbox.Item item) {
@@ -176,7 +192,7 @@ final class ServerLoop {
                 idleTick.cancel(false);
                 idleTick = null;
             }
-            if (frontend.flush() && !resumeQueued) {
+            if ((frontend.flush() || inboxNanos >= INBOX_NANOS) && !resumeQueued) {
                 resumeQueued = true;
                 // A scheduled task runs after the loop has polled the other sockets.
                 var unused = loop.schedule(essential(this::resume), 0, TimeUnit.NANOSECONDS);
@@ -188,6 +204,8 @@ final class ServerLoop {
 
     private void resume() {
         resumeQueued = false;
+        inboxNanos = 0;
+        drain();
         guarded(frontend::resume);
         flush();
     }
@@ -233,31 +251,36 @@ final class ServerLoop {
         }
     }
 
-    /** Runs a query on the server's thread. Returns null if that has stopped or does not answer in time. */
+    /** Runs a query after the applied commands. Returns null if the server's thread has stopped or does not answer in time. */
     <T> @Nullable T ask(Function<Frontend, T> query) {
         if (loop.inEventLoop()) {
             return query.apply(frontend);
         } else if (stopped) {
             return null;
         }
-        try {
-            var answer = loop.submit(() -> {
-                drain();
-                return query.apply(frontend);
-            });
-            if (!answer.awaitUninterruptibly(WAIT_SECONDS, TimeUnit.SECONDS)) {
-                answer.cancel(false);
+        Promise<T> answer = loop.newPromise();
+        queries.add(answer);
+        inbox.addTask(() -> {
+            try {
+                if (!answer.isDone()) {
+                    answer.trySuccess(query.apply(frontend));
+                }
+            } catch (RuntimeException | Error e) {
+                answer.tryFailure(e);
             }
-            return answer.getNow();
-        } catch (RejectedExecutionException e) {
-            return null;
+        });
+        if (stopped || !answer.awaitUninterruptibly(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            answer.cancel(false);
         }
+        queries.remove(answer);
+        return answer.getNow();
     }
 
     /** Closes every socket and ends the thread, without waiting. */
     void stop() {
         stopped = true;
         inbox.close();
+        queries.forEach(answer -> answer.cancel(false));
         // Netty 4.2 leaves its channels open if the shutdown begins while its thread runs a task.
         execute(this::closeChannels);
         var unused = group.shutdownGracefully(0, WAIT_SECONDS, TimeUnit.SECONDS);

@@ -11,7 +11,7 @@ public final class OwnedSession {
         /** Closes the connection without sending anything more. */
         void close(String reason);
 
-        /** Returns whether the server has stopped reading because the log is slow or memory is scarce. */
+        /** Returns whether the server has stopped reading because it is busy, the log is slow or memory is scarce. */
         boolean isHeldBack();
     }
 

@@ -36,6 +36,11 @@ final class ScriptedNode implements Host {
     /** The bytes of writes that the log accepts. */
     long capacity = Long.MAX_VALUE;
 
+    /** The time that passes with each reading of the clock, which makes requests expensive. */
+    long nanosPerReading;
+    /** Whether the test starts each turn itself. */
+    boolean manualTurns;
+
     private final Random random = new Random(1);
     final ArrayDeque<Consumer<Boolean>> barriers = new ArrayDeque<>();
     private final ArrayDeque<Runnable> blocking = new ArrayDeque<>();
@@ -124,7 +129,7 @@ final class ScriptedNode implements Host {
     }
 
     void flush() {
-        while (frontend.flush()) {
+        while (frontend.flush() && !manualTurns) {
             frontend.resume();
         }
     }
@@ -157,6 +162,7 @@ final class ScriptedNode implements Host {
 
     @Override
     public long nanoTime() {
+        now += nanosPerReading;
         return now;
     }
 

@@ -60,4 +60,23 @@ class ServerLoopTest {
             assertThat(single.node().health().live().ok()).isFalse();
         }
     }
+
+    @Test
+    void longBatchLetsTheLoopDoOtherWork() throws Exception {
+        try (SingleNode single = start()) {
+            ServerLoop loop = loopOf(single);
+            CompletableFuture<Boolean> overtaken = new CompletableFuture<>();
+            loop.group().execute(() -> {
+                loop.inbox().addTask(() -> {
+                    loop.group().execute(() -> overtaken.complete(true));
+                    for (long began = System.nanoTime(); System.nanoTime() - began < 50_000_000; ) {
+                        Thread.onSpinWait();
+                    }
+                });
+                loop.inbox().addTask(() -> overtaken.complete(false));
+            });
+
+            assertThat(overtaken.get(30, SECONDS)).isTrue();
+        }
+    }
 }
