@@ -24,9 +24,25 @@ fail() {
   exit 1
 }
 
-# setting KEY [FILE]: prints the last value of a key.
-setting() {
-  sed -nE "s/[[:space:]]+\$//; s/\\\\([:= ])/\\1/g; s/^[[:space:]]*$1[[:space:]=:][[:space:]=]*//p" "${2:-$config}" | tail -n 1
+run_class() {
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp "$home/lib/zab-server.jar" "$@"
+}
+
+# read_config COMMAND: asks the server's parser for dataDir and the client port, and finds the pid file.
+read_config() {
+  local lines name value running=
+  address=
+  lines=$(run_class io.zab.server.zookeeper.ScriptSettings "$1" "$config") || exit 1
+  while IFS= read -r value; do
+    name=${value%% *} value=${value#* }
+    case $name in
+      data) data=$value ;;
+      address) address=$value ;;
+      # ZooKeeper's script takes quotes and comments for a part of dataDir, and may have started the server.
+      reading) if is_server "$(cat "$value/zookeeper_server.pid" 2>/dev/null)"; then running=$value; fi ;;
+    esac
+  done <<<"$lines"
+  pid_file=${ZOOPIDFILE:-${running:-$data}/zookeeper_server.pid}
 }
 
 # After a crash, the pid in the file may belong to another program.
@@ -53,6 +69,7 @@ start() {
   printf 'Starting zookeeper ... '
   pid=$(cat "$pid_file" 2>/dev/null)
   if is_server "$pid"; then fail "already running as process $pid."; fi
+  pid_file=${ZOOPIDFILE:-$data/zookeeper_server.pid}
   if [[ -n $ZOO_DATADIR_AUTOCREATE_DISABLE && ! -d $data ]]; then fail "FAILED TO START: create dataDir $data first"; fi
   if [[ -f $log ]]; then mv -f "$log" "$log.1"; fi
   { mkdir -p "$ZOO_LOG_DIR" && : >"$log" && : >>"${log%.out}.log" && : >>"$ZOO_LOG_DIR/zookeeper_audit.log"; } ||
@@ -92,24 +109,12 @@ stop() {
 }
 
 status() {
-  local host port id line answer secure=false
-  host=$(setting clientPortAddress)
-  port=$(setting clientPort)
-  id=$(tr -cd 0-9 2>/dev/null <"$data/myid")
-  line=$(setting "server\\.$id" "$(setting dynamicConfigFile)")
-  if [[ $line =~ \;[[:space:]]*((.+):)?([0-9]+)$ ]]; then
-    host=${host:-${BASH_REMATCH[2]}}
-    port=${BASH_REMATCH[3]}
-  elif [[ -z $port ]]; then
-    host=$(setting secureClientPortAddress)
-    port=$(setting secureClientPort)
-    secure=true
-  fi
+  local host port secure answer
+  read -r host port secure <<<"$address"
   [[ -n $port ]] || fail "$config has no client port. Set clientPort or secureClientPort."
-  case $host in '' | 0.0.0.0 | :: | '[::]') host=localhost ;; esac
   echo "Client port found: $port. Client address: $host. Client SSL: $secure."
   # shellcheck disable=SC2086 # The flags are lists of words.
-  answer=$("${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 $CLIENT_JVMFLAGS $JVMFLAGS -cp "$home/lib/zab-server.jar" \
+  answer=$(run_class $CLIENT_JVMFLAGS $JVMFLAGS \
     org.apache.zookeeper.client.FourLetterWordMain "$host" "$port" srvr "$secure" 2>/dev/null)
   if grep '^Reason: ' <<<"$answer"; then fail "The server runs, but is not ready."; fi
   grep '^Mode: ' <<<"$answer" || fail "Error contacting service. It is probably not running."
@@ -141,9 +146,7 @@ config=${2:-${ZOOCFG:-zoo.cfg}}
 [[ $config == */* ]] || config=$ZOOCFGDIR/$config
 echo "Using config: $config" >&2
 [[ -f $config && -r $config ]] || fail "Cannot read $config. Create it, or set ZOOCFGDIR to its directory." >&2
-data=$(setting dataDir)
-[[ -n $data || $1 == start-foreground ]] || fail "$config has no dataDir. Add a line such as dataDir=/var/lib/zookeeper" >&2
-pid_file=${ZOOPIDFILE:-$data/zookeeper_server.pid}
+[[ $1 == start-foreground || $1 == print-cmd ]] || read_config "$1"
 ZAB_JAVA_OPTS=$(java_options)
 export ZAB_JAVA_OPTS
 server=("$home/bin/zab" zookeeper serve "$config" --env "${@:3}")

@@ -65,6 +65,7 @@ public final class ZkServerBuilder {
     private Duration sessionTimeoutMax = Duration.ofSeconds(40);
     private Duration reapInterval = Duration.ofMinutes(1);
     private int connectionsPerAddressMax = 60;
+    private int connectionsPerPortMax;
     // With the node's default memory budget of half the heap, these two still fit into it.
     private long treeBytesMax = heap / 3;
     private long clientBytesMax = Math.max(CLIENT_BYTES_MIN, heap / 8);
@@ -153,6 +154,13 @@ public final class ZkServerBuilder {
                 interval.compareTo(Duration.ZERO) > 0 && interval.compareTo(SESSION_TIMEOUT_MAX) <= 0,
                 "The reap interval is " + interval + ". It must be positive, and at most 24 days");
         reapInterval = interval;
+        return this;
+    }
+
+    /** Limits the connections to each client port of this node. The default is 0, which means no limit. */
+    public ZkServerBuilder connectionsPerPortMax(int connections) {
+        require(connections >= 0, "connectionsPerPortMax is " + connections + ". It must be at least 0");
+        connectionsPerPortMax = connections;
         return this;
     }
 
@@ -383,7 +391,7 @@ public final class ZkServerBuilder {
                         sessions,
                         credentials,
                         allowed),
-                new ClientPorts(plain, plainTls, secure),
+                new ClientPorts(plain, plainTls, secure, connectionsPerPortMax),
                 requestBytes,
                 failOverWithinSessions,
                 reportedSettings,

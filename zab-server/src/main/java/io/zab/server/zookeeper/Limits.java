@@ -29,6 +29,20 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
                 ticks(settings.nonEmpty("initLimit")));
     }
 
+    /** Reads {@code maxCnxns}. As in ZooKeeper, a negative or malformed value sets no limit. */
+    static int connectionsPerPort(@Nullable Setting setting, List<String> warnings) {
+        if (setting == null) {
+            return 0;
+        }
+        try {
+            return Math.max(0, Integer.decode(setting.value()));
+        } catch (NumberFormatException e) {
+            warnings.add(setting.invalid("it is ignored. Use a number of connections")
+                    .getMessage());
+            return 0;
+        }
+    }
+
     private static long ticks(@Nullable Setting setting) {
         return setting == null ? 0 : setting.number(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

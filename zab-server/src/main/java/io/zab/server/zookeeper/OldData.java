@@ -29,10 +29,21 @@ final class OldData {
         this.marker = config.dataDir.resolve(MARKER);
         for (Path parent :
                 Stream.of(config.dataDir, config.dataLogDir).distinct().toList()) {
-            list(parent.resolve("version-2")).stream()
-                    .filter(file -> name(file).matches("(snapshot|log)\\.\\p{XDigit}+(\\.\\w+)?"))
-                    .forEach(files::add);
+            files.addAll(zookeeperFiles(parent));
         }
+    }
+
+    private static List<Path> zookeeperFiles(Path dataDir) throws IOException {
+        return list(dataDir.resolve("version-2")).stream()
+                .filter(file -> name(file).matches("(snapshot|log)\\.\\p{XDigit}+(\\.\\w+)?"))
+                .toList();
+    }
+
+    /** Returns whether zab or ZooKeeper has stored data in {@code dataDir}. */
+    static boolean holdsData(Path dataDir) throws IOException {
+        return hasState(dataDir.resolve("zab"))
+                || Files.isRegularFile(dataDir.resolve("identity"))
+                || !zookeeperFiles(dataDir).isEmpty();
     }
 
     private static List<Path> list(Path directory) throws IOException {
@@ -54,7 +65,7 @@ final class OldData {
      * @return whether the node must not create a cluster if it is empty, because that tree would lack the import
      */
     boolean check(boolean importing) throws IOException {
-        boolean hasState = hasState();
+        boolean hasState = hasState(config.nodeDir());
         if (!hasState && Files.isRegularFile(config.dataDir.resolve("identity"))) {
             throw refused(config.dataDir + " holds a zab node's files one folder too high, so this server would start"
                     + " empty. Move identity, meta, log and snapshots into " + config.nodeDir()
@@ -108,13 +119,13 @@ final class OldData {
 
     /** Forgets an earlier import if the node has lost its result, so that an interrupted new one does not count. */
     void beginImport() throws IOException {
-        if (!hasState()) {
+        if (!hasState(config.nodeDir())) {
             Files.deleteIfExists(marker);
         }
     }
 
-    private boolean hasState() throws IOException {
-        return list(config.nodeDir()).stream().anyMatch(file -> !name(file).matches("LOCK|lost\\+found"));
+    private static boolean hasState(Path nodeDir) throws IOException {
+        return list(nodeDir).stream().anyMatch(file -> !name(file).matches("LOCK|lost\\+found"));
     }
 
     /** Records that the import has finished. */

@@ -31,13 +31,15 @@ final class PeerHosts {
 
     private final List<PeerAddress> listed;
     private final boolean reverseLookups;
+    private final boolean wildcards;
     private final Map<PeerId, List<String>> aliases = new ConcurrentHashMap<>();
     private final Map<PeerId, List<String>> refused = new ConcurrentHashMap<>();
     private final Map<PeerId, List<String>> reported = new ConcurrentHashMap<>();
 
-    PeerHosts(List<PeerAddress> listed, boolean reverseLookups) {
+    PeerHosts(List<PeerAddress> listed, boolean reverseLookups, boolean wildcards) {
         this.listed = listed;
         this.reverseLookups = reverseLookups;
+        this.wildcards = wildcards;
     }
 
     boolean names(X509Certificate certificate, PeerId peer) {
@@ -47,6 +49,19 @@ final class PeerHosts {
         }
         refused.put(peer, names);
         return false;
+    }
+
+    /** Returns whether other servers may accept these names for this one, whose entry may be 0.0.0.0. It blocks. */
+    boolean mayAccept(List<String> names, PeerId self) {
+        List<String> hosts = hostsOf(self, List.of());
+        return hosts.isEmpty()
+                ? names.stream().anyMatch(this::isUsable)
+                : matches(names, hosts)
+                        || matches(names, hosts.stream().flatMap(this::lookUp).toList());
+    }
+
+    private boolean isUsable(String name) {
+        return wildcards || !name.contains("*");
     }
 
     /** Looks up the hosts of refused peers. The {@code members} include voters that were added without a server.N. */
@@ -61,10 +76,11 @@ final class PeerHosts {
             if (!matches(names, hosts) && !names.equals(reported.put(peer, names))) {
                 LOG.warn(
                         "ssl.quorum.hostnameVerification refuses node {}: its certificate names {}, but its hosts are {}."
-                                + " List one of those names in its server.N, or issue another certificate",
+                                + " List one of those names in its server.N, or issue another certificate{}",
                         peer,
                         Terminal.escape(names),
-                        hosts);
+                        hosts,
+                        wildcards ? "" : ". With quorum.auth.*, a wildcard names no server");
             }
         });
     }
@@ -91,8 +107,8 @@ final class PeerHosts {
         return found.stream();
     }
 
-    private static boolean matches(List<String> names, List<String> hosts) {
-        return hosts.stream().anyMatch(host -> names.stream().anyMatch(name -> matches(name, host)));
+    private boolean matches(List<String> names, List<String> hosts) {
+        return hosts.stream().anyMatch(host -> names.stream().anyMatch(name -> isUsable(name) && matches(name, host)));
     }
 
     /** A wildcard stands for exactly one label of a DNS name. */
@@ -105,8 +121,8 @@ final class PeerHosts {
         return name.equalsIgnoreCase(relative) || name.equalsIgnoreCase(relative.replaceFirst("^[^.]+\\.", "*."));
     }
 
-    /** The common name counts only in a certificate without alternative host names. */
-    private static List<String> namesOf(X509Certificate certificate) {
+    /** The most specific common name counts only in a certificate without alternative host names. */
+    static List<String> namesOf(X509Certificate certificate) {
         try {
             List<String> names = Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
@@ -121,6 +137,8 @@ final class PeerHosts {
             return subject.getRdns().stream()
                     .filter(part -> part.getType().equals("CN"))
                     .map(part -> String.valueOf(part.getValue()))
+                    .reduce((general, specific) -> specific)
+                    .stream()
                     .toList();
         } catch (CertificateParsingException | InvalidNameException e) {
             return List.of();

@@ -1,6 +1,10 @@
 package io.zab.server.zookeeper;
 
 import io.zab.PeerAddress;
+import io.zab.PeerId;
+import io.zab.StartException;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.Settings.Setting;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.SecurityStatus;
@@ -13,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class QuorumSecurity {
     private static final String KEYS = "ssl\\.quorum\\.((key|trust)Store\\.(location|password|passwordPath|type)"
             + "|clientAuth|protocol|enabledProtocols|ciphersuites|(clientH|h)ostnameVerification|allowReverseDnsLookup)";
+    private static final String VERIFICATION = "ssl.quorum.hostnameVerification";
     private static final String REMEDY = " Set sslQuorum=true with ssl.quorum.keyStore.location and"
             + " ssl.quorum.trustStore.location, or add --shared-key with a file from keygen, or --tls-cert";
 
     private final Settings settings;
     private final List<String> warnings;
     private final int self;
+    private final boolean standalone;
     private final boolean sslQuorum;
     private final boolean unified;
     private final boolean fipsMode;
@@ -27,10 +33,11 @@ final class QuorumSecurity {
     private boolean usesStores;
     private @Nullable PeerHosts hosts;
 
-    QuorumSecurity(Settings settings, int self, List<String> warnings) {
+    QuorumSecurity(Settings settings, Ensemble ensemble, List<String> warnings) {
         this.settings = settings;
         this.warnings = warnings;
-        this.self = self;
+        self = ensemble.nodeId();
+        standalone = ensemble.standalone();
         sslQuorum = settings.flag("sslQuorum", false);
         unified = settings.isOn("portUnification");
         fipsMode = settings.get("fips-mode") == null || settings.isOn("fips-mode");
@@ -48,25 +55,63 @@ final class QuorumSecurity {
         }
         TlsStores stores = TlsStores.forPeers(settings, warnings);
         Tls tls = Tls.context(stores::current);
+        // An authority also certifies other machines, so only a server's exact host can replace its SASL login.
+        boolean login = !saslKeys.isEmpty() && !standalone;
         // ZooKeeper 3.9.5 checks no host names between servers in its FIPS mode, which is on by default.
-        if (settings.flag("ssl.quorum.hostnameVerification", !fipsMode)) {
+        if (settings.flag(VERIFICATION, login || !fipsMode)) {
             List<PeerAddress> servers = settings.matching(Ensemble.SERVER).stream()
                     .map(line -> ServerLine.parse(line).address())
                     .toList();
-            PeerHosts check = new PeerHosts(servers, settings.flag("ssl.quorum.allowReverseDnsLookup", true));
+            PeerHosts check = new PeerHosts(servers, settings.flag("ssl.quorum.allowReverseDnsLookup", true), !login);
+            if (login) {
+                requireOwnHost(stores, check);
+            }
             hosts = check;
             // This server's own entry may be 0.0.0.0.
             tls = tls.withIdentity((certificate, hello) -> (hello.peer().value() == self && stores.isOwn(certificate))
                     || check.names(certificate, hello.peer()));
+        } else if (login) {
+            throw unidentified(VERIFICATION + " is false, so any certificate of the same authority could join."
+                    + " Set it to true, with certificates that name the hosts of server.N");
         } else {
             tls = tls.withIdentity((certificate, hello) -> true);
-            if (settings.get("ssl.quorum.hostnameVerification") == null) {
+            if (settings.get(VERIFICATION) == null) {
                 warnings.add("any certificate that ssl.quorum.trustStore accepts can act as a server."
                         + " Set ssl.quorum.hostnameVerification=true to require the host of its server.N");
             }
         }
         transport.tls(tls).allowPlaintext(unified);
         usesStores = true;
+    }
+
+    /** Refuses a start after which the other servers would refuse this one only because of {@code quorum.auth.*}. */
+    private void requireOwnHost(TlsStores stores, PeerHosts check) {
+        List<String> names = stores.ownNames();
+        boolean stricter =
+                !settings.flag(VERIFICATION, !fipsMode) || names.stream().anyMatch(name -> name.contains("*"));
+        if (stricter && !check.mayAccept(names, new PeerId(self))) {
+            throw unidentified("this server's certificate names only " + Terminal.escape(names)
+                    + ". Issue one for the exact host of its server.N");
+        }
+    }
+
+    private CommandFailed unidentified(String reasonAndRemedy) {
+        return ZooConfig.invalid(String.join(", ", saslKeys) + ": zab identifies servers with TLS instead of SASL, but "
+                + reasonAndRemedy + ", or give all servers --shared-key with a file from keygen");
+    }
+
+    /** Names the stores in an error of the transport, which knows them only as an {@code SSLContext}. */
+    StartException explain(StartException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (!usesStores || !message.startsWith("tls(...)")) {
+            return failure;
+        }
+        return new StartException(
+                message.replace("tls(...)", "ssl.quorum.keyStore.location")
+                        .replace("the supplied SSLContext", "its key")
+                        .replace("the SSLContext", "this server")
+                        .replace("its trust store", "ssl.quorum.trustStore.location"),
+                failure);
     }
 
     /** Returns the check of host names, which needs a periodic refresh, or null. */

@@ -4,6 +4,7 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -69,12 +70,24 @@ public final class Settings {
             throw invalid("use a whole number from " + min + " to " + max);
         }
 
-        /** ZooKeeper takes a comment or quotes as part of the path, so a path that exists with them is meant. */
+        /** Returns a file to read. ZooKeeper takes a comment or quotes as part of the path, so such a file wins. */
         Path path() {
+            return !raw.isBlank() && exists(raw.trim()) ? Path.of(raw.trim()) : plainPath();
+        }
+
+        /** Returns the existing paths that ZooKeeper, which reads Latin-1, could take the value for. */
+        List<Path> literalPaths() {
+            String text = raw.trim();
+            return Stream.of(text, new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1))
+                    .filter(path -> !path.isEmpty() && exists(path))
+                    .map(Path::of)
+                    .toList();
+        }
+
+        /** Returns the path without a comment and quotes. */
+        Path plainPath() {
             try {
-                if (!raw.isBlank() && exists(raw.trim())) {
-                    return Path.of(raw.trim());
-                } else if (value().isEmpty()) {
+                if (value().isEmpty()) {
                     throw invalid("specify a path");
                 } else if (value().matches("~.*|.*(\\$[{A-Za-z]|\\{\\{|%\\w+%).*") && !exists(value())) {
                     throw invalid("variables and ~ are not expanded, so write the full path");

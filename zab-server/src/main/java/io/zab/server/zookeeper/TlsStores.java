@@ -10,6 +10,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -32,6 +33,11 @@ final class TlsStores implements Supplier<SSLContext> {
     /** The keys that {@link #forClients} reads. */
     static final String KEYS =
             "ssl\\.((key|trust)Store\\.(location|password|passwordPath|type)|clientAuth|protocol|enabledProtocols|ciphersuites)";
+
+    private static final List<String> TLS_13_SUITES =
+            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+    /** ZooKeeper offers fewer suites than the JDK. */
+    private static final String TLS_12_DEFAULT_SUITES = "TLS_ECDHE_(ECDSA|RSA)_WITH_AES_(128|256)_(GCM|CBC)_.*";
 
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.server.zookeeper.ClientTls");
 
@@ -121,11 +127,24 @@ final class TlsStores implements Supplier<SSLContext> {
                     cause
                             + " needs ssl.trustStore.location to check the clients' certificates. Set it, or set ssl.clientAuth=none");
         }
-        SSLParameters supported = newContext("TLS").getSupportedSSLParameters();
+        SSLParameters supported = newContext().getSupportedSSLParameters();
         List<String> ofProtocol = protocols(settings.nonEmpty("ssl.protocol"));
         List<String> enabled = choose(settings.nonEmpty("ssl.enabledProtocols"), supported.getProtocols(), warnings);
-        List<String> ciphers = choose(settings.nonEmpty("ssl.ciphersuites"), supported.getCipherSuites(), warnings);
-        return new TlsStores(keys, trust, clientAuth, enabled.isEmpty() ? ofProtocol : enabled, ciphers);
+        List<String> protocols = enabled.isEmpty() ? ofProtocol : enabled;
+        Setting suites = settings.nonEmpty("ssl.ciphersuites");
+        List<String> ciphers = choose(suites, supported.getCipherSuites(), warnings);
+        if (protocols.isEmpty()) {
+            warnings.add("clients may use TLS 1.2, which ZooKeeper 3.9.5 refuses by default."
+                    + " Set ssl.protocol=TLSv1.3, or ssl.enabledProtocols=TLSv1.3,TLSv1.2 to keep it");
+        } else if (suites == null) {
+            ciphers = Arrays.stream(supported.getCipherSuites())
+                    .filter(suite -> TLS_13_SUITES.contains(suite) || suite.matches(TLS_12_DEFAULT_SUITES))
+                    .toList();
+        } else if (protocols.equals(List.of("TLSv1.3")) && Collections.disjoint(ciphers, TLS_13_SUITES)) {
+            throw suites.invalid("no client could connect with TLS 1.3. Add any of " + String.join(",", TLS_13_SUITES)
+                    + ", or set ssl.enabledProtocols=TLSv1.2");
+        }
+        return new TlsStores(keys, trust, clientAuth, protocols, ciphers);
     }
 
     /** Reads {@code ssl.quorum.*}. The transport always uses mutual TLS 1.3. */
@@ -150,16 +169,14 @@ final class TlsStores implements Supplier<SSLContext> {
         if (setting == null) {
             return List.of();
         }
-        List<String> suites =
-                List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-        boolean onlyOlder = Collections.disjoint(suites, setting.items());
+        boolean onlyOlder = Collections.disjoint(TLS_13_SUITES, setting.items());
         List<String> chosen = setting.items().stream()
                 .map(suite -> onlyOlder ? suite.replaceFirst(".*_WITH_", "TLS_") : suite)
-                .filter(suites::contains)
+                .filter(TLS_13_SUITES::contains)
                 .distinct()
                 .toList();
         if (chosen.isEmpty()) {
-            throw setting.invalid("the links between nodes use TLS 1.3. Add any of " + String.join(",", suites));
+            throw setting.invalid("the links between nodes use TLS 1.3. Add any of " + String.join(",", TLS_13_SUITES));
         }
         return chosen;
     }
@@ -173,24 +190,21 @@ final class TlsStores implements Supplier<SSLContext> {
                 : ClientAuth.valueOf(setting.value().toUpperCase(Locale.ROOT));
     }
 
-    /** As in ZooKeeper, the key names the highest version. */
+    /** As in ZooKeeper, the key names the only version. */
     private static List<String> protocols(@Nullable Setting setting) {
         if (setting != null && !setting.value().matches("TLS|TLSv1\\.[23]")) {
             throw setting.invalid("use TLSv1.2 or TLSv1.3");
         }
-        return setting == null
-                ? List.of()
-                : List.of(newContext(setting.value()).getDefaultSSLParameters().getProtocols());
+        return setting == null || setting.value().equals("TLS") ? List.of() : List.of(setting.value());
     }
 
-    private static SSLContext newContext(String protocol) {
+    private static SSLContext newContext() {
         try {
-            SSLContext empty = SSLContext.getInstance(protocol);
+            SSLContext empty = SSLContext.getInstance("TLS");
             empty.init(new KeyManager[0], new TrustManager[0], null);
             return empty;
         } catch (GeneralSecurityException e) {
-            throw ZooConfig.invalid(
-                    "This Java runtime lacks " + protocol + ": " + e + ". Check its security providers");
+            throw ZooConfig.invalid("This Java runtime lacks TLS: " + e + ". Check its security providers");
         }
     }
 
@@ -219,6 +233,12 @@ final class TlsStores implements Supplier<SSLContext> {
 
     boolean isOwn(Certificate certificate) {
         return own.contains(certificate);
+    }
+
+    List<String> ownNames() {
+        return own.stream()
+                .flatMap(certificate -> PeerHosts.namesOf((X509Certificate) certificate).stream())
+                .toList();
     }
 
     /** Loads the stores if a file has changed, and throws for as long as they are unusable. */

@@ -43,6 +43,7 @@ public final class ZooConfig {
     final Duration sessionMax;
     final Duration reapInterval;
     final int connectionsPerAddress;
+    final int connectionsPerPort;
     final List<String> words;
     final ClientSecurity security;
     final List<String> warnings;
@@ -61,19 +62,15 @@ public final class ZooConfig {
 
     private ZooConfig(Settings settings, Path configDir, List<String> warnings) {
         this.warnings = warnings;
-        Setting data = settings.get("dataDir");
-        if (data == null) {
-            throw invalid("dataDir is not set. Add a line such as dataDir=/var/lib/zookeeper");
-        }
-        dataDir = data.path();
+        dataDir = DataFolders.choose(dataDirKey(settings), warnings);
         Setting log = settings.nonEmpty("dataLogDir");
-        dataLogDir = log == null ? dataDir : log.path();
+        dataLogDir = log == null ? dataDir : DataFolders.choose(log, warnings);
         if (!dataLogDir.equals(dataDir)) {
             warnings.add("dataLogDir is only checked for ZooKeeper's data; zab keeps its log in " + nodeDir());
         }
         checkAutocreate(settings.get("datadir.autocreate"));
         ensemble = Ensemble.read(settings, dataDir, configDir, warnings);
-        links = new QuorumSecurity(settings, ensemble.nodeId(), warnings);
+        links = new QuorumSecurity(settings, ensemble, warnings);
         clientAddress = clientAddress(settings, ensemble.client());
         secureAddress = address(settings, "secureClientPort");
         unifiedPort = settings.isOn("client.portUnification");
@@ -97,6 +94,7 @@ public final class ZooConfig {
         reapInterval =
                 Duration.ofMillis(settings.number("znode.container.checkIntervalMs", 1, Integer.MAX_VALUE, 60_000));
         connectionsPerAddress = (int) Math.max(0, settings.number("maxClientCnxns", -1, Integer.MAX_VALUE, 60));
+        connectionsPerPort = Limits.connectionsPerPort(settings.nonEmpty("maxCnxns"), warnings);
         words = words(settings.nonEmpty("4lw.commands.whitelist"), warnings);
         security = new ClientSecurity(settings, warnings);
 
@@ -107,6 +105,14 @@ public final class ZooConfig {
         if (clientAddress == null && secureAddress == null) {
             throw invalid("clientPort is not set. Add a line such as clientPort=2181, or set secureClientPort");
         }
+    }
+
+    static Setting dataDirKey(Settings settings) {
+        Setting data = settings.get("dataDir");
+        if (data == null) {
+            throw invalid("dataDir is not set. Add a line such as dataDir=/var/lib/zookeeper");
+        }
+        return data;
     }
 
     /** The key guards against a wrong path or a volume that is not mounted, so an empty dataDir is not enough. */
@@ -120,7 +126,7 @@ public final class ZooConfig {
         }
     }
 
-    private static @Nullable InetSocketAddress address(Settings settings, String portKey) {
+    static @Nullable InetSocketAddress address(Settings settings, String portKey) {
         Setting port = settings.nonEmpty(portKey);
         Setting host = settings.nonEmpty(portKey + "Address");
         if (port == null && host != null) {
@@ -141,7 +147,7 @@ public final class ZooConfig {
     }
 
     /** Merges {@code clientPort} with the address in {@code server.N}. A specific host wins over all interfaces. */
-    private static @Nullable InetSocketAddress clientAddress(Settings settings, @Nullable InetSocketAddress listed) {
+    static @Nullable InetSocketAddress clientAddress(Settings settings, @Nullable InetSocketAddress listed) {
         if (listed == null) {
             return address(settings, "clientPort");
         }
@@ -223,6 +229,7 @@ public final class ZooConfig {
                 .requestBytesMax(limits.requestBytes())
                 .reportedSettings(limits.reported(nodeDir()))
                 .connectionsPerAddressMax(connectionsPerAddress)
+                .connectionsPerPortMax(connectionsPerPort)
                 .fourLetterWords(words);
         if (clientAddress != null && unifiedPort && tls != null) {
             server.bindUnified(clientAddress.getHostString(), clientAddress.getPort(), tls, tls.clientAuth());

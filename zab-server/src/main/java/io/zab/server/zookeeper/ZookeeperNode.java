@@ -163,7 +163,7 @@ public final class ZookeeperNode implements AutoCloseable {
                 // It stays empty, but a leader of 0.3.0 adds no voter without it.
                 .stateMachine(new KvStore())
                 .mount(server.mount());
-        ZabNode node = startNode(ensemble, builder, runtime);
+        ZabNode node = startNode(config, builder, runtime);
         ZookeeperNode started = new ZookeeperNode(runtime, node, server);
         if (config.tls != null) {
             Periodic.repeat(started.background, 1_000, config.tls::reload, LOG, "could not reload the TLS keys");
@@ -189,7 +189,8 @@ public final class ZookeeperNode implements AutoCloseable {
         return (tree == null ? server : server.importTree(tree)).build();
     }
 
-    private static ZabNode startNode(Ensemble ensemble, ZabNodeBuilder builder, NodeRuntime runtime) {
+    private static ZabNode startNode(ZooConfig config, ZabNodeBuilder builder, NodeRuntime runtime) {
+        Ensemble ensemble = config.ensemble;
         try {
             return runtime.start(
                     ensemble.observer() ? builder.observer() : builder.followPeers(), ensemble.standalone());
@@ -202,6 +203,8 @@ public final class ZookeeperNode implements AutoCloseable {
                             + ", so this server cannot run standalone. List them as server.N. To shrink to this server,"
                             + " list only it, set standaloneEnabled=false, and keep the others running until they are removed",
                     e);
+        } catch (StartException e) {
+            throw config.links.explain(e);
         }
     }
 

@@ -138,6 +138,23 @@ class ScriptsTest {
     }
 
     @Test
+    void zkServerReadsZooCfgAsTheServerDoes() throws Exception {
+        writeZooCfg("dataDir='fast' # disk\nclientPortAddress=\"127.0.0.1\" # local");
+        try {
+            zab.sh(0, "zkServer.sh start");
+            assertThat(directory.resolve("fast/zab")).isDirectory();
+            assertThat(zab.sh(0, "until zkServer.sh status; do :; done")).endsWith("Mode: standalone\n");
+
+            Path literal = Files.createDirectory(directory.resolve("'fast' # disk"));
+            Files.createFile(Files.createDirectory(literal.resolve("zab")).resolve("identity"));
+            Files.move(directory.resolve("fast/zookeeper_server.pid"), literal.resolve("zookeeper_server.pid"));
+        } finally {
+            assertThat(zab.sh(0, "zkServer.sh stop")).endsWith("STOPPED\n");
+        }
+        assertThat(zab.sh(1, "zkServer.sh start")).contains("/fast]", "/'fast' # disk]");
+    }
+
+    @Test
     void zkServerPassesOptionsOn() throws Exception {
         writeZooCfg("");
         fakeJava("17");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.server.http.RawClient;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.zookeeper.common.ClientX509Util;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -159,6 +161,51 @@ class ClientTlsTest {
 
         try (ZookeeperNode node = ZookeeperNode.start(config())) {
             assertThat(presented(node, client(trusted))).isEqualTo(second.getCertificate("key"));
+        }
+    }
+
+    @Test
+    void protocolIsTheOnlyVersionAndHasZookeepersCiphers() throws Exception {
+        assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).contains("TLSv1.2");
+        zooCfg.put("ssl.protocol", "TLSv1.3");
+        assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).containsExactly("TLSv1.3");
+
+        zooCfg.put("ssl.enabledProtocols", "TLSv1.2");
+        assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).containsExactly("TLSv1.2");
+        assertThat(config().tls.get().createSSLEngine().getEnabledCipherSuites())
+                .containsExactlyInAnyOrder(zookeepersCiphers());
+
+        zooCfg.remove("ssl.enabledProtocols");
+        zooCfg.put("ssl.ciphersuites", CIPHER);
+        assertThatThrownBy(this::config).hasMessageContainingAll("ssl.ciphersuites", "ssl.enabledProtocols");
+    }
+
+    private static String[] zookeepersCiphers() throws Exception {
+        try (ClientX509Util zookeeper = new ClientX509Util();
+                SSLSocket socket = zookeeper.createSSLSocket()) {
+            return socket.getEnabledCipherSuites();
+        }
+    }
+
+    @Test
+    void maxCnxnsLimitsEachPortUntilAConnectionCloses() throws Exception {
+        zooCfg.putAll(Map.of("maxCnxns", "1", "clientPort", "0", "clientPortAddress", "127.0.0.1"));
+        try (ZookeeperNode node = ZookeeperNode.start(config())) {
+            int port = node.server().address().orElseThrow().getPort();
+            try (Socket held = new Socket("127.0.0.1", port)) {
+                assertThat(answers(held.getPort())).isFalse();
+                ask(node, client(first));
+            }
+            RawClient.await("a free connection", () -> answers(port));
+        }
+    }
+
+    private static boolean answers(int port) {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));
+            return socket.getInputStream().read() >= 0;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -7,11 +7,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.PeerId;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +56,8 @@ class QuorumTlsTest {
 
     @BeforeAll
     static void createKeys() throws Exception {
-        StoreFiles.write(stores, Map.of("local", "ip:127.0.0.1", "foreign", "dns:other.invalid"));
+        StoreFiles.write(
+                stores, Map.of("local", "ip:127.0.0.1", "foreign", "dns:other.invalid", "wild", "dns:*.zk.invalid"));
     }
 
     @AfterEach
@@ -61,7 +65,7 @@ class QuorumTlsTest {
         nodes.forEach(ZookeeperNode::close);
     }
 
-    private ZookeeperNode start(int id, String keys, String... lines) throws IOException {
+    private ZooConfig config(int id, String keys, String... lines) throws IOException {
         Path data = Files.createDirectories(directory.resolve("s" + id));
         Files.writeString(data.resolve("myid"), id + "\n");
         Properties zooCfg = new Properties();
@@ -75,9 +79,13 @@ class QuorumTlsTest {
         if (!keys.endsWith(".pem")) {
             zooCfg.put("ssl.quorum.keyStore.passwordPath", stores.resolve("password"));
         }
-        zooCfg.put("ssl.quorum.trustStore.location", stores.resolve("trust.jks"));
+        zooCfg.putIfAbsent("ssl.quorum.trustStore.location", stores.resolve("trust.jks"));
         zooCfg.put("ssl.quorum.trustStore.password", StoreFiles.PASSWORD);
-        ZookeeperNode node = ZookeeperNode.start(ZooConfig.of(zooCfg, new Properties()));
+        return ZooConfig.of(zooCfg, new Properties());
+    }
+
+    private ZookeeperNode start(int id, String keys, String... lines) throws IOException {
+        ZookeeperNode node = ZookeeperNode.start(config(id, keys, lines));
         nodes.add(node);
         return node;
     }
@@ -132,6 +140,51 @@ class QuorumTlsTest {
         start(1, "local.jks", TLS, "ssl.quorum.hostnameVerification=false")
                 .server()
                 .awaitReady(WAIT);
+    }
+
+    @Test
+    void quorumAuthRefusesLinksThatCannotIdentifyAServer() throws Exception {
+        ports = FreePorts.ports(2);
+
+        assertThatThrownBy(() -> start(1, "local.jks", TLS, SASL, "ssl.quorum.hostnameVerification=false"))
+                .hasMessageContainingAll("quorum.auth.enableSasl", "hostnameVerification", "--shared-key");
+        assertThatThrownBy(() -> start(1, "foreign.jks", TLS, SASL))
+                .hasMessageContainingAll("quorum.auth.enableSasl", "other.invalid");
+        assertThatThrownBy(() -> start(1, "wild.jks", TLS, SASL, VERIFY))
+                .hasMessageContainingAll("quorum.auth.enableSasl", "*.zk.invalid");
+    }
+
+    @Test
+    void quorumAuthAdmitsOnlyTheExactHostOfAListedServer() throws Exception {
+        ports = FreePorts.ports(2);
+        for (boolean login : List.of(true, false)) {
+            ZooConfig config = config(1, "local.jks", TLS, login ? SASL : VERIFY, "server.3=c.zk.invalid:1:2");
+            config.withQuorumTls(config.transport());
+            PeerHosts hosts = config.links.hosts();
+
+            assertThat(hosts).isNotNull();
+            assertThat(hosts.names(certificate("local"), new PeerId(2))).isTrue();
+            assertThat(hosts.names(certificate("local"), new PeerId(9))).isFalse();
+            assertThat(hosts.names(certificate("foreign"), new PeerId(2))).isFalse();
+            assertThat(hosts.names(certificate("wild"), new PeerId(3))).isEqualTo(!login);
+        }
+    }
+
+    @Test
+    void refusalOfTheOwnCertificateNamesItsStore() throws Exception {
+        ports = FreePorts.ports(2);
+        String trust = "ssl.quorum.trustStore.location="
+                + stores.resolve("foreign.jks").toString().replace('\\', '/');
+
+        assertThatThrownBy(() -> start(1, "local.jks", TLS, trust))
+                .hasMessageStartingWith("ssl.quorum.keyStore.location")
+                .hasMessageContaining("clientAuth");
+    }
+
+    private static X509Certificate certificate(String name) throws Exception {
+        return (X509Certificate)
+                KeyStore.getInstance(stores.resolve("trust.jks").toFile(), StoreFiles.PASSWORD.toCharArray())
+                        .getCertificate(name);
     }
 
     @Test

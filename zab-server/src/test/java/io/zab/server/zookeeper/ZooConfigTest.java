@@ -120,12 +120,26 @@ class ZooConfigTest {
         assertThat(ZooConfig.read(file, system).dataDir).isEqualTo(Path.of("d"));
     }
 
-    @Test
-    void existingDirectoryKeepsTextThatLooksLikeAComment() throws IOException {
-        Path literal = Files.createDirectory(directory.resolve("data #1"));
+    @ParameterizedTest
+    @ValueSource(strings = {"zab/identity", "version-2/log.1"})
+    void onlyDataDecidesBetweenTwoReadingsOfADirectory(String file) throws IOException {
+        Path literal = directory.resolve("data #1");
+        Path plain = directory.resolve("data");
+        String line = "dataDir=" + dataDir() + "/data #1";
+        Files.createDirectories(literal.resolve(file).getParent());
+        Files.createDirectories(plain.resolve(file).getParent());
+        Files.createFile(literal.resolve("zookeeper_server.pid"));
+        assertThat(read(PORT, line).dataDir).isEqualTo(plain);
 
-        assertThat(read(PORT, "dataDir=" + dataDir() + "/data #1").dataDir).isEqualTo(literal);
-        assertThat(read(PORT, "dataDir=" + dataDir() + "/data #2").dataDir).isEqualTo(directory.resolve("data"));
+        Files.createFile(literal.resolve(file));
+        assertThat(read(PORT, line).dataDir).isEqualTo(literal);
+        assertThat(read(PORT, line.replace("dataDir", "dataLogDir")).dataLogDir).isEqualTo(literal);
+
+        Files.createFile(plain.resolve(file));
+        assertRefused(PORT, line).hasMessageContainingAll("dataDir", "[" + plain + "]", "[" + literal + "]");
+
+        Files.move(literal.resolve(file), literal.resolve("myid"));
+        assertThat(read(PORT, line).dataDir).isEqualTo(plain);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -36,12 +37,14 @@ final class Ports {
     private static final byte TLS_HANDSHAKE = 22;
 
     private final ServerLoop loop;
+    private final int connectionsMax;
     private final CertificateWatch certificate = new CertificateWatch();
     /** Runs the cryptography of TLS handshakes, so that many new clients do not delay the others' pings. */
     private final ThreadPoolExecutor tlsTasks;
 
-    Ports(ServerLoop loop, String threadName) {
+    Ports(ServerLoop loop, String threadName, int connectionsMax) {
         this.loop = loop;
+        this.connectionsMax = connectionsMax;
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.tlsTasks = new ThreadPoolExecutor(
                 threads,
@@ -67,6 +70,7 @@ final class Ports {
                 throw new StartException("Cannot use the SSLContext for ZooKeeper clients: " + e, e);
             }
         }
+        Semaphore capacity = new Semaphore(connectionsMax == 0 ? Integer.MAX_VALUE : connectionsMax);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop.group())
                 .channel(NioServerSocketChannel.class)
@@ -81,7 +85,9 @@ final class Ports {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel socket) {
-                        accept(socket, secure, plaintext);
+                        if (admit(socket, capacity)) {
+                            accept(socket, secure, plaintext);
+                        }
                     }
                 })
                 .bind(address);
@@ -122,6 +128,20 @@ final class Ports {
 
     Optional<Instant> certificateExpiry() {
         return certificate.expiry();
+    }
+
+    /** Returns false if the port is full, and then closes the socket. */
+    private boolean admit(SocketChannel socket, Semaphore capacity) {
+        if (capacity.tryAcquire()) {
+            var unused = socket.closeFuture().addListener(closed -> capacity.release());
+            return true;
+        }
+        loop.frontend()
+                .warn("Closed the ZooKeeper connection from " + socket.remoteAddress()
+                        + " because the port already has " + connectionsMax
+                        + " connections. Raise connectionsPerPortMax (maxCnxns)");
+        var unused = socket.close();
+        return false;
     }
 
     private void accept(SocketChannel socket, ClientPorts.@Nullable Secure secure, boolean plaintext) {

@@ -175,7 +175,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
             post(frontend -> frontend.setAdmitting(false));
             importing.start(() -> post(frontend -> frontend.setAdmitting(true)));
         }
-        Ports bound = new Ports(running, name);
+        Ports bound = new Ports(running, name, listeners.connectionsMax());
         ports = bound;
         if (listeners.plain() != null) {
             plainAddress = bound.bind(listeners.plain(), listeners.plainTls(), true);
