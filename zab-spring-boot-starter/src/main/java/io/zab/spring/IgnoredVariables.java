@@ -17,8 +17,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * platform adds names of its own: Kubernetes sets {@code ZAB_PORT} for a service named {@code zab}.
  */
 final class IgnoredVariables {
-    /** An entry of the only map. Spring Boot does not bind one from {@code ZAB_ZOOKEEPER_SASL_USERS_ALICE}. */
+    /** An entry of a map. Spring Boot does not bind one from {@code ZAB_ZOOKEEPER_SASL_USERS_ALICE}. */
     private static final String SASL_USER = "(?i)zab[._]zookeeper[._]sasl-?users[._\\[].+";
+
+    private static final String QUEUE_BOUND = "(?i)zab[._]queues[._\\[].+[._]max-?(messages|bytes|keys)";
 
     private IgnoredVariables() {}
 
@@ -29,7 +31,7 @@ final class IgnoredVariables {
                 .map(Map::keySet)
                 .flatMap(Set::stream)
                 .filter(name -> name.matches("(?i)zab[._].*") && !known.contains(letters(name)))
-                .filter(name -> !name.matches(SASL_USER))
+                .filter(name -> !name.matches(SASL_USER) && !name.matches(QUEUE_BOUND))
                 .sorted()
                 .toList();
     }

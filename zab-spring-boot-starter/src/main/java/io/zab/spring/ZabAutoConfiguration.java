@@ -32,6 +32,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -49,7 +50,12 @@ import org.springframework.transaction.TransactionExecutionListener;
 @AutoConfiguration
 @ConditionalOnProperty(name = "zab.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ZabProperties.class)
-@Import({ActuatorConfiguration.class, EndpointConfiguration.class, ZookeeperConfiguration.class})
+@Import({
+    ActuatorConfiguration.class,
+    EndpointConfiguration.class,
+    TemplateConfiguration.class,
+    ZookeeperConfiguration.class
+})
 public final class ZabAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
 
@@ -122,11 +128,13 @@ public final class ZabAutoConfiguration {
     }
 
     @Bean(destroyMethod = "")
+    @DependsOn(TemplateConfiguration.BUFFER)
     ZabNode zabNode(ManagedNode managed) {
         return managed.node();
     }
 
     @Bean
+    @DependsOn(TemplateConfiguration.BUFFER)
     Coordination zabCoordination(ManagedNode managed) {
         return managed.coordination();
     }
@@ -139,6 +147,7 @@ public final class ZabAutoConfiguration {
 
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
+    @DependsOn(TemplateConfiguration.BUFFER)
     Zab zabEmbedded(ManagedNode managed) {
         return Zab.of(managed.node(), managed.coordination());
     }
@@ -146,11 +155,6 @@ public final class ZabAutoConfiguration {
     @Bean
     JsonCodecs zabJsonCodecs(BeanFactory beans) {
         return new JsonCodecs(beans);
-    }
-
-    @Bean
-    ZabTemplate zabQueueTemplate(Coordination coordination, JsonCodecs codecs) {
-        return new ZabTemplate(coordination, codecs);
     }
 
     @Bean

@@ -2,6 +2,7 @@ package io.zab.spring;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -42,6 +43,7 @@ import org.springframework.util.unit.DataSize;
  * @param waitForRoom Whether a request over zab.outstanding-max blocks instead of failing.
  * @param segmentSize Size at which the node starts a new log file. The default is 64MB.
  * @param diskReserve Free disk space below which the node rejects proposals. The default is 64MB.
+ * @param queues Bounds of queues by name, for ZabTemplate and listeners: max-messages, max-bytes and max-keys.
  */
 @ConfigurationProperties(prefix = "zab", ignoreUnknownFields = false)
 record ZabProperties(
@@ -77,6 +79,8 @@ record ZabProperties(
         @DefaultValue Backup backup,
         @DefaultValue Recipes recipes,
         @DefaultValue Metrics metrics,
+        @DefaultValue Template template,
+        @Nullable Map<String, Queue> queues,
         @NestedConfigurationProperty @Nullable ZookeeperProperties zookeeper) {
 
     /**
@@ -166,6 +170,25 @@ record ZabProperties(
      */
     record Recipes(
             @Nullable Duration lease, @DefaultValue("false") boolean releaseOnDisconnect) {}
+
+    /**
+     * The options of ZabTemplate.
+     *
+     * @param bufferMax Most heap for messages of transactions that are not stored yet. The default is a quarter of the heap.
+     */
+    record Template(@Nullable DataSize bufferMax) {}
+
+    /**
+     * The bounds of one queue.
+     *
+     * @param maxMessages Most messages that the queue holds. The default is 100000.
+     * @param maxBytes Largest total size of its messages. The default is 64MB.
+     * @param maxKeys Most offer keys that it remembers. The default is 100000.
+     */
+    record Queue(
+            @Nullable Integer maxMessages,
+            @Nullable DataSize maxBytes,
+            @Nullable Integer maxKeys) {}
 
     /**
      * The options of the metrics.

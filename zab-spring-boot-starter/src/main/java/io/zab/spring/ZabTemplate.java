@@ -2,14 +2,15 @@ package io.zab.spring;
 
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.queue.PreparedOffer;
 import io.zab.recipes.internal.queue.QueueHandle;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
-import io.zab.spring.internal.transaction.PendingOffers;
-import java.util.concurrent.CompletableFuture;
+import io.zab.spring.internal.send.PendingOffers;
+import io.zab.spring.internal.send.QueueBounds;
+import io.zab.spring.internal.send.SendBuffer;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -20,30 +21,44 @@ import org.springframework.util.function.SingletonSupplier;
  * {@link WorkQueue#offer}. It waits for at most {@code zab.propose-timeout}, also if the thread is interrupted.
  *
  * <p>Inside a transaction, it encodes and checks the message at once, and offers it after the commit. A rollback, also
- * to a savepoint, drops it. <b>A crash between the commit and the offer loses the message.</b> If the offer fails, the
- * call that commits throws {@link IllegalStateException}, and the transaction stays committed. Use an outbox table and
- * {@linkplain OfferOptions#key(String) offer keys} where that matters. Reactive transactions are not detected.
+ * to a savepoint, drops it. If the offer is known to fail, as with a full queue or in a long outage, the commit throws
+ * {@link io.zab.NotAppliedException} and the transaction rolls back. Otherwise the message is stored once: normally before
+ * the commit returns, or else from a buffer in memory. <b>A crash loses the messages in that buffer.</b> Use an outbox
+ * where that matters. Reactive transactions are not detected.
  */
 public class ZabTemplate {
-    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+    static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronization", ZabTemplate.class.getClassLoader());
 
     private final Coordination recipes;
     /** Lazy, because an application need not have a mapper. */
     private final SingletonSupplier<Codec<Object>> json;
 
-    ZabTemplate(Coordination recipes, JsonCodecs codecs) {
-        this(recipes, SingletonSupplier.of(() -> codecs.of(Object.class)));
+    private final SendBuffer buffer;
+    private final QueueBounds bounds;
+    /** Precedes a queue's name in {@code zab.queues}. */
+    private final String prefix;
+
+    ZabTemplate(Coordination recipes, JsonCodecs codecs, SendBuffer buffer, QueueBounds bounds) {
+        this(recipes, SingletonSupplier.of(() -> codecs.of(Object.class)), buffer, bounds, "");
     }
 
-    private ZabTemplate(Coordination recipes, SingletonSupplier<Codec<Object>> json) {
+    private ZabTemplate(
+            Coordination recipes,
+            SingletonSupplier<Codec<Object>> json,
+            SendBuffer buffer,
+            QueueBounds bounds,
+            String prefix) {
         this.recipes = recipes;
         this.json = json;
+        this.buffer = buffer;
+        this.bounds = bounds;
+        this.prefix = prefix;
     }
 
     /** Returns a template for the queues of another service. Pass an empty string if that service has no namespace. */
     public ZabTemplate inNamespace(String namespace) {
-        return new ZabTemplate(recipes.inNamespace(namespace), json);
+        return new ZabTemplate(recipes.inNamespace(namespace), json, buffer, bounds, namespace + ":");
     }
 
     /** Sends the payload as {@linkplain JsonCodecs JSON}. */
@@ -61,13 +76,14 @@ public class ZabTemplate {
      * for a list of polymorphic values.
      */
     public <T> void send(String queue, T payload, OfferOptions options, Codec<T> codec) {
-        QueueHandle<T> handle = (QueueHandle<T>) recipes.queue(queue, codec, QueueOptions.inherited());
-        Supplier<CompletableFuture<Long>> offer = handle.prepareOffer(payload, options);
-        if (HAS_TRANSACTIONS && PendingOffers.defer(queue, offer)) {
+        QueueHandle<T> handle =
+                (QueueHandle<T>) recipes.queue(queue, codec, bounds.of(prefix + queue, QueueOptions.inherited()));
+        PreparedOffer offer = handle.prepareOffer(payload, options);
+        if (HAS_TRANSACTIONS && PendingOffers.defer(buffer, offer)) {
             return;
         }
         try {
-            offer.get().join();
+            offer.submit().join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }

@@ -9,6 +9,7 @@ import io.zab.Codec;
 import io.zab.embedded.Zab;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
+import io.zab.recipes.NameConflictException;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.spring.AnnotatedMethodsTest.Events;
@@ -164,11 +165,15 @@ class TransactionsTest {
     @Test
     void failedOfferDoesNotSkipLaterCallbacksOfTheCommit() {
         application().run(context -> {
-            context.getBean(Zab.class).counter("taken").addAndGet(1).get();
             CountDownLatch evicted = new CountDownLatch(1);
             Runnable work = () -> {
-                context.getBean(ZabTemplate.class).send("taken", "text");
+                context.getBean(ZabTemplate.class).send("queue", "text");
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        context.getBean(Zab.class).node().close();
+                    }
+
                     @Override
                     public void afterCommit() {
                         evicted.countDown();
@@ -196,7 +201,7 @@ class TransactionsTest {
     }
 
     @Test
-    void invalidMessageFailsBeforeTheCommitAndARefusedOneAfterIt() {
+    void invalidMessageOrTakenNameRollsBack() {
         application().run(context -> {
             ZabTemplate template = context.getBean(ZabTemplate.class);
             context.getBean(Zab.class).counter("taken").addAndGet(1).get();
@@ -206,15 +211,14 @@ class TransactionsTest {
             };
             Runnable refused = () -> {
                 insert("refused");
-                template.send("taken", "text");
                 template.send("queue", "neighbour");
+                template.send("taken", "text");
             };
 
             assertThatThrownBy(() -> commit(Propagation.REQUIRED, tooLarge)).isInstanceOf(LimitExceededException.class);
-            assertThatThrownBy(() -> commit(Propagation.REQUIRED, refused))
-                    .hasMessageContaining("has committed, but 1 message(s) for [taken]");
-            assertThat(steps()).containsExactly("refused");
-            assertThat(drain(context, "queue")).containsExactly("neighbour");
+            assertThatThrownBy(() -> commit(Propagation.REQUIRED, refused)).isInstanceOf(NameConflictException.class);
+            assertThat(steps()).isEmpty();
+            assertThat(drain(context, "queue")).isEmpty();
         });
     }
 

@@ -61,6 +61,8 @@ public enum Key {
     FORMER_APPLICATION("former-application", "", "", ZAB, SPRING),
     LEASE("recipes.lease", "lease", "--lease", ZAB, SPRING, NODE),
     RELEASE_ON_DISCONNECT("recipes.release-on-disconnect", "releaseOnDisconnect", "--fast-release", ZAB, SPRING, NODE),
+    QUEUES("queues", "", "", SPRING),
+    TEMPLATE_BUFFER_MAX("template.buffer-max", "", "", SPRING),
     RECIPE_NAMES("metrics.recipe-names", "", "", SPRING),
     OWNERSHIP_LOG("ownership-log", "", "--ownership-log", NODE),
 

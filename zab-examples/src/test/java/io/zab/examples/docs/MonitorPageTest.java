@@ -11,6 +11,7 @@ import io.zab.NodeHealth;
 import io.zab.ZabNode;
 import io.zab.micrometer.BackupMetrics;
 import io.zab.micrometer.RecipeMetrics;
+import io.zab.micrometer.TemplateMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.micrometer.ZkMetrics;
@@ -65,6 +66,7 @@ class MonitorPageTest {
         });
         bind(cluster.node(1), cluster.get(1), REGISTRY);
         new BackupMetrics(cluster.node(1), () -> Duration.ZERO, () -> Duration.ZERO).bindTo(REGISTRY);
+        new TemplateMetrics(cluster.node(1), () -> 0, () -> 0, () -> 0).bindTo(REGISTRY);
         new ZkMetrics(cluster.node(1), ZkServer.builder().build()).bindTo(REGISTRY);
         try (ApiSecurity api = new ApiSecurity(null, null, null)) {
             api.meters(cluster.node(1).status()).bindTo(REGISTRY);

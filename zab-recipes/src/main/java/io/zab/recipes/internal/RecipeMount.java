@@ -196,6 +196,11 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     }
 
     @Override
+    public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
+        return host().propose(record, ReplicatedState.versionOf(record), NEVER, lane);
+    }
+
+    @Override
     public boolean waitsForRoom() {
         return host().waitsForRoom();
     }

@@ -7,6 +7,7 @@ import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,11 @@ public interface RecipeHost {
     default boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
         propose(record, MountHost.Lane.PRIORITY, deadline, completion);
         return true;
+    }
+
+    /** See {@link MountHost#propose}. Only a real node supports it. The caller must not hold the client's monitor. */
+    default CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
+        throw new UnsupportedOperationException("This host has no node");
     }
 
     /** Returns whether requests wait instead of failing while the node is at its request limit. */

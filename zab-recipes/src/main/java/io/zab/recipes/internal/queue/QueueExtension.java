@@ -37,7 +37,12 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
         this.queues = queues;
     }
 
-    private static long charge(String queue, String key) {
+    /** Returns the message ids by key. */
+    Map<String, Long> keysOf(String queue) {
+        return ids.getOrDefault(queue, Map.of());
+    }
+
+    static long charge(String queue, String key) {
         return Table.charge(queue) + 2L * key.length();
     }
 
@@ -65,7 +70,7 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
 
     private Object offerOnce(ExtendedCommand.KeyedOffer keyed) {
         String queue = keyed.offer().queue();
-        Map<String, Long> known = ids.getOrDefault(queue, Map.of());
+        Map<String, Long> known = keysOf(queue);
         Long first = known.get(keyed.key());
         if (first != null) {
             return first;

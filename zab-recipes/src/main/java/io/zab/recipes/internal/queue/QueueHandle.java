@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,14 +89,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     @Override
     public CompletableFuture<Long> offer(T value, OfferOptions options) {
         try {
-            return prepareOffer(value, options).get();
+            return prepareOffer(value, options).submit();
         } catch (NotAppliedException | IllegalArgumentException invalid) {
             return ZabFuture.failed(invalid);
         }
     }
 
-    /** Encodes an offer, and throws if it is invalid. The result submits it. */
-    public Supplier<CompletableFuture<Long>> prepareOffer(T value, OfferOptions options) {
+    /** Encodes an offer, and throws if it is invalid. */
+    public PreparedOffer prepareOffer(T value, OfferOptions options) {
         Objects.requireNonNull(value, "value");
         long delayNanos = Checks.nanos(options.delay());
         byte[] bytes;
@@ -116,28 +115,16 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         }
         QueueCommand.Offer offer = requests.offerCommand(options.priority(), delayNanos, bytes);
         String key = options.key().orElse(null);
+        Long millis = time == null ? null : toMillis(time);
         if (key == null) {
-            return () -> time == null
-                    ? requests.offer(offer)
-                    : client.submit(
-                            null,
-                            queues.timedOffers,
-                            new TimedOffers.Command.Offer(offer, toMillis(time)),
-                            Long.class::cast);
+            return new PreparedOffer(requests, offer, null, millis);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
         Refusal badKey = QueueExtension.checkKey(key, retentionNanos);
         if (badKey != null) {
             throw badKey.toException();
         }
-        var keyed = new ExtendedCommand.KeyedOffer(offer, key, retentionNanos, maxKeys);
-        return () -> time == null
-                ? client.submit(null, queues.extension(), keyed, Long.class::cast)
-                : client.submit(
-                        null,
-                        queues.timedOffers,
-                        new TimedOffers.Command.KeyedOffer(keyed, toMillis(time)),
-                        Long.class::cast);
+        return new PreparedOffer(requests, offer, new PreparedOffer.Key(key, retentionNanos, maxKeys), millis);
     }
 
     private static @Nullable Refusal checkTime(@Nullable Instant time, Duration delay) {

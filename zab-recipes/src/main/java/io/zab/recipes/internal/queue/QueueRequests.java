@@ -61,12 +61,12 @@ final class QueueRequests {
         return activated || client.versions().isOpen();
     }
 
-    private Bounds boundsInUse() {
+    Bounds boundsInUse() {
         Bounds created = queues.boundsOf(name);
         return created == null ? bounds : created;
     }
 
-    private Bounds requested() {
+    Bounds requested() {
         return inherits ? boundsInUse() : bounds;
     }
 

@@ -101,8 +101,12 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return message != null && message.status() == Status.LEASED && message.token() == token;
     }
 
+    QueueIndex indexOf(String queue) {
+        return indexes.getOrDefault(queue, new QueueIndex());
+    }
+
     QueueStats stats(String queue) {
-        return indexes.getOrDefault(queue, new QueueIndex()).stats();
+        return indexOf(queue).stats();
     }
 
     public void forEachQueue(BiConsumer<String, QueueStats> action) {

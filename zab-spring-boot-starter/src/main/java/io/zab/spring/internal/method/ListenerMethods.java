@@ -12,6 +12,7 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.spring.ZabListener;
 import io.zab.spring.internal.json.JacksonCodecs;
+import io.zab.spring.internal.send.QueueBounds;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -43,9 +44,9 @@ final class ListenerMethods {
         String name = own ? local : namespace + ":" + local;
         int concurrency = count("concurrency", method.resolve(annotation.concurrency()), Limits.CLAIMS_PER_SESSION / 2);
         String attempts = method.resolve(annotation.maxAttempts());
-        QueueOptions bounds = attempts.isEmpty()
-                ? QueueOptions.defaults()
-                : QueueOptions.defaults().maxAttempts(count("maxAttempts", attempts, Integer.MAX_VALUE));
+        QueueOptions sizes = method.beans().getBean(QueueBounds.class).of(name, QueueOptions.defaults());
+        QueueOptions bounds =
+                attempts.isEmpty() ? sizes : sizes.maxAttempts(count("maxAttempts", attempts, Integer.MAX_VALUE));
         ConsumerOptions options = calls.complete(
                 method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults()), name);
         WorkQueue<Object> queue =

@@ -1,4 +1,4 @@
-/** Ties jobs, listeners and offers to Spring's transactions. It is used only if the application has spring-tx. */
+/** Ties jobs and listeners to Spring's transactions. It is used only if the application has spring-tx. */
 @NullMarked
 package io.zab.spring.internal.transaction;
 

@@ -1,0 +1,45 @@
+package io.zab.micrometer;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.ZabNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Publishes the meters of {@code ZabTemplate}. The Spring Boot starter binds it by itself. Thread-safe. */
+public final class TemplateMetrics implements MeterBinder, AutoCloseable {
+    private final ZabNode node;
+    private final LongSupplier pending;
+    private final LongSupplier dropped;
+    private final LongSupplier unconfirmed;
+    private final List<Meters> bindings = new ArrayList<>();
+
+    /** Creates a binder from the numbers of messages that wait, were given up, and have no result. */
+    public TemplateMetrics(ZabNode node, LongSupplier pending, LongSupplier dropped, LongSupplier unconfirmed) {
+        this.node = node;
+        this.pending = pending;
+        this.dropped = dropped;
+        this.unconfirmed = unconfirmed;
+    }
+
+    @Override
+    public synchronized void bindTo(MeterRegistry registry) {
+        Meters meters = new Meters(registry, node);
+        meters.gauge("zab.template.pending", "Committed messages that are not stored yet", pending::getAsLong);
+        meters.total("zab.template.dropped", "Messages that were given up", dropped, LongSupplier::getAsLong);
+        meters.total(
+                "zab.template.unconfirmed",
+                "Offers that were applied with an unknown result",
+                unconfirmed,
+                LongSupplier::getAsLong);
+        bindings.add(meters);
+    }
+
+    /** Removes the meters from every registry. */
+    @Override
+    public synchronized void close() {
+        bindings.forEach(Meters::remove);
+        bindings.clear();
+    }
+}

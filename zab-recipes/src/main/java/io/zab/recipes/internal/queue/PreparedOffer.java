@@ -1,0 +1,190 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.MountHost;
+import io.zab.PayloadTooLargeException;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.VersionGate;
+import io.zab.recipes.internal.queue.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.Table;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** An encoded, valid offer that has not been submitted. Any thread that does not hold the client's monitor. */
+public final class PreparedOffer {
+    record Key(String value, long retentionNanos, int maxKeys) {}
+
+    /**
+     * What this node's copy of the state predicts for a list of offers.
+     *
+     * @param accepted how many would be accepted before the first refusal
+     * @param consumed whether a consumer holds a message of the queue or waits for one
+     */
+    public record Forecast(int accepted, @Nullable Refusal refusal, boolean consumed) {}
+
+    private final QueueRequests requests;
+    private final RecipeClient client;
+    private final QueueCommand.Offer offer;
+    private final @Nullable Key key;
+    private final @Nullable Long timeMillis;
+
+    PreparedOffer(QueueRequests requests, QueueCommand.Offer offer, @Nullable Key key, @Nullable Long timeMillis) {
+        this.requests = requests;
+        this.client = requests.client;
+        this.offer = offer;
+        this.key = key;
+        this.timeMillis = timeMillis;
+    }
+
+    /** Returns the queue's name, including its namespace. */
+    public String queue() {
+        return offer.queue();
+    }
+
+    public int valueBytes() {
+        return offer.value().length;
+    }
+
+    /** Estimates the heap that the message takes, here or in its queue. */
+    public long heapBytes() {
+        return Table.charge(queue()) + valueBytes() + (key == null ? 0 : QueueExtension.charge(queue(), key.value()));
+    }
+
+    /** Submits the offer with the propose timeout. */
+    public CompletableFuture<Long> submit() {
+        if (key == null && timeMillis == null) {
+            return requests.offer(offer);
+        }
+        byte[] record = encode(offer.bounds(), false);
+        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
+    }
+
+    /**
+     * Submits the offer without a deadline, so that its outcome is not unknown while the node runs. The offer must be
+     * {@linkplain #isSupported supported}.
+     *
+     * @param unbounded whether the offer may exceed the queue's bounds
+     * @return the message's id or a {@link Refusal}. If the node rejects the request, the future has already failed
+     */
+    public CompletableFuture<?> submitWithoutDeadline(MountHost.Lane lane, boolean unbounded) {
+        Bounds bounds = requests.requested();
+        if (unbounded) {
+            bounds = new Bounds(Integer.MAX_VALUE, Long.MAX_VALUE, bounds.maxAttempts());
+        }
+        if (client.host().activeVersion() >= 2) {
+            return client.host().proposeWithoutDeadline(encode(bounds, unbounded), lane);
+        }
+        Bounds inUse = requests.boundsInUse();
+        if (!inUse.equals(bounds)) {
+            client.host().requestVersion();
+        }
+        return client.host().proposeWithoutDeadline(requests.queues.encode(with(inUse)), lane);
+    }
+
+    /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
+    public boolean isSupported() {
+        VersionGate gate = timeMillis != null ? client.version3() : key != null ? client.versions() : null;
+        if (gate == null || gate.isOpen()) {
+            return true;
+        }
+        client.host().requestVersion();
+        return false;
+    }
+
+    /** Returns why the offer is not supported. */
+    public String describeUnsupported() {
+        return "offers with a key or a time are unavailable, because "
+                + client.host().describeInactiveVersion();
+    }
+
+    /** Throws if even an empty queue would not accept the offer. */
+    public void requirePossible() {
+        int size = encode(offer.bounds(), false).length;
+        int sizeMax = client.settings().payloadBytesMax().getAsInt();
+        if (size > sizeMax) {
+            throw new PayloadTooLargeException(
+                    "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
+                            + ". Send a smaller message, or raise the limit on every voter");
+        }
+        client.runLocked(() -> {
+            Refusal refusal = client.state().checkName(Kind.QUEUE, queue());
+            refusal = refusal != null ? refusal : checkBounds(1, valueBytes(), 0);
+            if (refusal != null) {
+                throw refusal.toException();
+            }
+        });
+    }
+
+    /**
+     * Predicts the outcome of offers to one queue, after other messages that are ahead of them.
+     *
+     * @param weight how many times each offer after the first counts, to leave capacity for other senders
+     */
+    public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
+        PreparedOffer first = offers.get(0);
+        return first.client.callLocked(() -> {
+            QueueState queues = first.requests.queues;
+            QueueIndex index = queues.indexOf(first.queue());
+            Map<String, Long> known = queues.extension().keysOf(first.queue());
+            Set<String> added = new HashSet<>();
+            long messages = index.messages() + messagesAhead;
+            long bytes = index.bytes() + bytesAhead;
+            long keys = known.size();
+            long heap = Table.charge(first.queue()) + bytesAhead;
+            Refusal refusal = first.client.state().checkName(Kind.QUEUE, first.queue());
+            int accepted = 0;
+            while (refusal == null && accepted < offers.size()) {
+                PreparedOffer next = offers.get(accepted);
+                if (next.key == null || (!known.containsKey(next.key.value()) && added.add(next.key.value()))) {
+                    long times = accepted == 0 ? 1 : weight;
+                    messages += times;
+                    bytes += times * next.valueBytes();
+                    keys += next.key == null ? 0 : times;
+                    heap += times * next.heapBytes();
+                    refusal = next.checkBounds(messages, bytes, keys);
+                    refusal = refusal != null ? refusal : first.client.state().checkMemory(heap);
+                }
+                accepted += refusal == null ? 1 : 0;
+            }
+            return new Forecast(accepted, refusal, !index.leases.isEmpty() || !index.waiters.isEmpty());
+        });
+    }
+
+    private @Nullable Refusal checkBounds(long messages, long bytes, long keys) {
+        Bounds bounds = requests.requested();
+        if (messages > bounds.maxMessages() || bytes > bounds.maxBytes()) {
+            return Refusal.limit(
+                    requests.label() + " is full: it would hold " + messages + " of " + bounds.maxMessages()
+                            + " messages and " + bytes + " of " + bounds.maxBytes()
+                            + " bytes. Wait for the consumers, discard dead letters, or raise the bounds");
+        }
+        return key == null || keys <= key.maxKeys()
+                ? null
+                : Refusal.limit(requests.label() + " would remember more than " + key.maxKeys()
+                        + " offer keys. Try again later, raise that bound, or shorten the key retention");
+    }
+
+    private QueueCommand.Offer with(Bounds bounds) {
+        return new QueueCommand.Offer(queue(), bounds, offer.priority(), offer.delayNanos(), offer.value());
+    }
+
+    /** Returns a record of mount version 2 or later. */
+    private byte[] encode(Bounds bounds, boolean unboundedKeys) {
+        QueueState queues = requests.queues;
+        if (key == null) {
+            return timeMillis == null
+                    ? queues.encodeExtended(new ExtendedCommand.Offer(with(bounds)))
+                    : queues.timedOffers.encode(new TimedOffers.Command.Offer(with(bounds), timeMillis));
+        }
+        var keyed = new ExtendedCommand.KeyedOffer(
+                with(bounds), key.value(), key.retentionNanos(), unboundedKeys ? Integer.MAX_VALUE : key.maxKeys());
+        return timeMillis == null
+                ? queues.encodeExtended(keyed)
+                : queues.timedOffers.encode(new TimedOffers.Command.KeyedOffer(keyed, timeMillis));
+    }
+}

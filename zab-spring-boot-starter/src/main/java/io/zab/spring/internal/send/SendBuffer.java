@@ -1,0 +1,378 @@
+package io.zab.spring.internal.send;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.ResultLostException;
+import io.zab.ZabNode;
+import io.zab.recipes.internal.queue.PreparedOffer;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.spring.internal.send.Backlog.Entry;
+import io.zab.spring.internal.send.Backlog.Receipt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the messages of transactions until their queues have stored them. Thread-safe.
+ *
+ * <p>A message reserves its memory before the commit, so a committed one always fits. One thread offers the messages in
+ * rounds. An offer has no deadline, and is repeated only if it is known to have added nothing. So each committed message
+ * is stored once, or is logged and counted.
+ */
+public final class SendBuffer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SendBuffer.class);
+    private static final int ROUND_MAX = 256;
+    /** Leaves most of the priority lane to acknowledgements. */
+    private static final int PRIORITY_ROUND_MAX = 32;
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Between two messages, a consumer neither holds one nor waits for one. */
+    private static final long CONSUMER_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Attempt(Entry entry, CompletableFuture<@Nullable Object> outcome) {}
+
+    private final Availability availability;
+    private final long bytesMax;
+    private final long timeoutNanos;
+    private final long drainNanos;
+    private final Thread sender = new Thread(this::run, "zab-template");
+    private final AtomicLong pending = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong unconfirmed = new AtomicLong();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition progress = lock.newCondition();
+    private volatile boolean wakeUp;
+    private volatile boolean closed;
+
+    // All guarded by the lock.
+    private final Map<String, Backlog> backlogs = new HashMap<>();
+    private final List<Attempt> round = new ArrayList<>();
+    /** Why the node rejected an offer of the last round. */
+    private @Nullable NotAppliedException rejection;
+
+    private long reservedBytes;
+    private long sequence;
+    private long warnAt = System.nanoTime();
+    private boolean closing;
+
+    public SendBuffer(ZabNode node, long bytesMax, Duration proposeTimeout, Duration shutdownTimeout) {
+        this.bytesMax = bytesMax;
+        this.timeoutNanos = Checks.nanos(proposeTimeout);
+        this.drainNanos = Math.max(timeoutNanos, Checks.nanos(shutdownTimeout));
+        this.availability = new Availability(node, timeoutNanos);
+    }
+
+    public void start() {
+        sender.setDaemon(true);
+        sender.start();
+    }
+
+    /** Returns the number of committed messages that are not stored yet. */
+    public long pending() {
+        return pending.get();
+    }
+
+    /** Returns the number of messages that were given up. */
+    public long dropped() {
+        return dropped.get();
+    }
+
+    /** Returns the number of offers that were applied with an unknown result. */
+    public long unconfirmed() {
+        return unconfirmed.get();
+    }
+
+    // ---- The transaction's thread
+
+    /** Reserves memory or throws. The caller must later release, drop or deliver the offer. */
+    void reserve(PreparedOffer offer) {
+        offer.requirePossible();
+        long bytes = offer.heapBytes();
+        locked(() -> {
+            await(timeoutNanos, () -> reservedBytes + bytes <= bytesMax || !isFlowing(backlogs.keySet()));
+            if (reservedBytes + bytes > bytesMax) {
+                throw new OverloadedException("Not applied: the messages of transactions take " + reservedBytes + " of "
+                        + bytesMax + " bytes, and this one needs " + bytes
+                        + ". Try again later, send fewer in one transaction, or raise zab.template.buffer-max");
+            }
+            reservedBytes += bytes;
+        });
+    }
+
+    void release(List<PreparedOffer> offers) {
+        locked(() -> offers.forEach(offer -> reservedBytes -= offer.heapBytes()));
+    }
+
+    /** Throws if a transaction with these offers should roll back. */
+    void requireDeliverable(List<PreparedOffer> offers) {
+        locked(() -> {
+            await(timeoutNanos, () -> !availability.isStarting());
+            availability.requireNoOutage();
+            for (PreparedOffer offer : offers) {
+                if (!await(timeoutNanos, offer::isSupported)) {
+                    throw new NotAppliedException("Not applied: " + offer.describeUnsupported());
+                }
+            }
+            offers.stream().collect(Collectors.groupingBy(PreparedOffer::queue)).forEach(this::requireCapacity);
+            if (closing) {
+                throw new NodeClosedException("Not applied: the application is shutting down. Use another instance");
+            }
+            if (rejection != null && !(rejection instanceof OverloadedException)) {
+                throw new NotAppliedException(String.valueOf(rejection.getMessage()));
+            }
+        });
+    }
+
+    /** More messages than fit may pass through a queue that has a consumer, unless it is already full. */
+    private void requireCapacity(String queue, List<PreparedOffer> offers) {
+        long began = System.nanoTime();
+        while (true) {
+            Backlog ahead = backlogs.getOrDefault(queue, new Backlog());
+            var forecast = PreparedOffer.forecast(offers, ahead.entries.size(), ahead.valueBytes, 1);
+            Refusal refusal = forecast.refusal();
+            if (refusal == null) {
+                return;
+            }
+            // Messages in flight may count twice, so they do not prove that the queue is full.
+            boolean full = forecast.accepted() == 0 && !isFlowing(Set.of(queue));
+            if (full || (!forecast.consumed() && System.nanoTime() - began > CONSUMER_GAP_NANOS)) {
+                throw refusal.toException();
+            }
+            if (forecast.consumed()) {
+                return;
+            }
+            await(5 * POLL_NANOS, () -> false);
+        }
+    }
+
+    /** Takes committed offers. The caller still holds its connection, so it waits for them only until a retry is needed. */
+    void deliver(List<PreparedOffer> offers) {
+        Receipt receipt = new Receipt();
+        Set<String> queues = new HashSet<>();
+        locked(() -> {
+            for (PreparedOffer offer : offers) {
+                Backlog backlog = backlogs.computeIfAbsent(offer.queue(), any -> new Backlog());
+                backlog.entries.add(new Entry(sequence++, offer, backlog, receipt));
+                backlog.valueBytes += offer.valueBytes();
+                queues.add(offer.queue());
+            }
+            receipt.open = offers.size();
+            pending.addAndGet(offers.size());
+            if (closed || availability.hasStopped()) {
+                giveUp("the node or its sender has stopped");
+            }
+            wakeSender();
+            await(timeoutNanos, () -> receipt.open == 0 || !(isFlowing(queues) || availability.isStarting()));
+            if (receipt.failure != null) {
+                throw new IllegalStateException(
+                        "The transaction has committed, but " + describe(offers) + " may be lost: " + receipt.failure,
+                        receipt.failure);
+            }
+        });
+    }
+
+    void reportDropped(List<PreparedOffer> offers, String reason) {
+        dropped.addAndGet(offers.size());
+        LOG.error("Giving up {}: {}", describe(offers), reason);
+    }
+
+    /** Returns whether these queues have buffered messages, and none of them has needed a retry. */
+    private boolean isFlowing(Set<String> queues) {
+        return rejection == null
+                && availability.poll()
+                && queues.stream().anyMatch(backlogs::containsKey)
+                && queues.stream().map(backlogs::get).allMatch(backlog -> backlog == null || backlog.obstacle == null);
+    }
+
+    // ---- The sender's thread
+
+    private void run() {
+        try {
+            while (!closed && !availability.hasStopped()) {
+                wakeUp = false;
+                locked(() -> {
+                    if (round.stream().allMatch(attempt -> attempt.outcome().isDone())) {
+                        finishRound();
+                        beginRound();
+                        progress.signalAll();
+                    }
+                });
+                boolean idle = availability.poll() && pending() == 0;
+                // A wait for a lock may have consumed the permit of unpark.
+                if (!wakeUp) {
+                    LockSupport.parkNanos(idle ? IDLE_NANOS : POLL_NANOS);
+                }
+            }
+        } finally {
+            locked(() -> giveUp("the node or its sender has stopped"));
+        }
+    }
+
+    private void wakeSender() {
+        wakeUp = true;
+        LockSupport.unpark(sender);
+    }
+
+    private void beginRound() {
+        // Bulk writes would otherwise take every permit that becomes free.
+        boolean urgent = rejection instanceof OverloadedException;
+        int max = urgent ? PRIORITY_ROUND_MAX : ROUND_MAX;
+        List<Entry> due = backlogs.values().stream()
+                .flatMap(backlog -> backlog.due(max, closing).stream())
+                .sorted(Comparator.comparingLong(Entry::sequence))
+                .limit(max)
+                .toList();
+        for (Entry entry : due) {
+            CompletableFuture<?> result = entry.offer()
+                    .submitWithoutDeadline(
+                            urgent ? MountHost.Lane.PRIORITY : MountHost.Lane.DIRECT, entry.backlog().exceedsBounds);
+            round.add(new Attempt(entry, result.handle((value, failure) -> failure == null ? value : failure)));
+            if (result.isCompletedExceptionally()) {
+                break; // A later message would overtake this one.
+            }
+        }
+        if (!round.isEmpty()) {
+            var unused = CompletableFuture.allOf(
+                            round.stream().map(Attempt::outcome).toArray(CompletableFuture<?>[]::new))
+                    .thenRun(this::wakeSender);
+        }
+        if (System.nanoTime() - warnAt >= 0) {
+            backlogs.values().stream()
+                    .filter(each -> each.obstacle != null)
+                    .findAny()
+                    .ifPresent(backlog -> {
+                        warnAt = System.nanoTime() + WARNING_NANOS;
+                        LOG.warn("{} committed message(s) wait in memory for a retry: {}", pending(), backlog.obstacle);
+                    });
+        }
+    }
+
+    private void finishRound() {
+        if (!round.isEmpty() || backlogs.isEmpty()) {
+            rejection = null;
+        }
+        List<PreparedOffer> withoutResult = new ArrayList<>();
+        for (Attempt attempt : round) {
+            Entry entry = attempt.entry();
+            Object outcome = attempt.outcome().getNow(null);
+            if (outcome instanceof Refusal refusal) {
+                entry.backlog().retryLater(refusal.message());
+            } else if (outcome instanceof NotAppliedException e && !(e instanceof PayloadTooLargeException)) {
+                rejection = e;
+                entry.backlog().retryLater(String.valueOf(e.getMessage()));
+            } else if (outcome instanceof ResultLostException) {
+                withoutResult.add(entry.offer());
+                remove(entry);
+            } else if (outcome instanceof Throwable failure) {
+                entry.receipt().failure = failure;
+                reportDropped(List.of(entry.offer()), failure.toString());
+                remove(entry);
+            } else if (outcome != null) {
+                remove(entry);
+            }
+        }
+        round.clear();
+        if (!withoutResult.isEmpty()) {
+            unconfirmed.addAndGet(withoutResult.size());
+            LOG.warn(
+                    "The node caught up from a snapshot, so it has no result for {}. They are stored unless the queue was full",
+                    describe(withoutResult));
+        }
+    }
+
+    private void remove(Entry entry) {
+        Backlog backlog = entry.backlog();
+        backlog.entries.remove(entry);
+        backlog.valueBytes -= entry.offer().valueBytes();
+        if (backlog.entries.isEmpty()) {
+            backlogs.remove(entry.offer().queue());
+        }
+        reservedBytes -= entry.offer().heapBytes();
+        entry.receipt().open--;
+        pending.decrementAndGet();
+    }
+
+    // ---- Shutdown
+
+    /** Waits for the buffered messages and for transactions that are committing, and gives up what is left. */
+    @Override
+    public void close() {
+        locked(() -> {
+            closing = true;
+            await(drainNanos, () -> reservedBytes == 0 || closed);
+            giveUp("the cluster did not confirm them before the shutdown");
+        });
+        wakeSender();
+    }
+
+    private void giveUp(String reason) {
+        closing = true;
+        closed = true;
+        finishRound();
+        NodeClosedException failure = new NodeClosedException(reason);
+        for (Backlog backlog : List.copyOf(backlogs.values())) {
+            List<Entry> left = List.copyOf(backlog.entries);
+            reportDropped(left.stream().map(Entry::offer).toList(), reason);
+            for (Entry entry : left) {
+                entry.receipt().failure = failure;
+                remove(entry);
+            }
+        }
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the condition came true in time. An interrupt is kept, and does not end the wait. */
+    private boolean await(long nanos, BooleanSupplier condition) {
+        long began = System.nanoTime();
+        boolean interrupted = false;
+        boolean met = condition.getAsBoolean();
+        while (!met && System.nanoTime() - began < nanos) {
+            try {
+                progress.awaitNanos(POLL_NANOS);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+            met = condition.getAsBoolean();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return met;
+    }
+
+    private static String describe(List<PreparedOffer> offers) {
+        return offers.size() + " message(s) for "
+                + offers.stream().map(PreparedOffer::queue).distinct().limit(10).toList();
+    }
+}
