@@ -39,11 +39,11 @@ done
 
 # run_on_release CLASS ARGUMENT ...: runs one of the test classes below with the release's libraries.
 run_on_release() {
-  java -cp "$work/classes:$jars/zab-examples.jar" "$@"
+  java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work/classes:$jars/zab-examples.jar" "$@"
 }
-javac -cp "$jars/zab-examples.jar" -d "$work/classes" \
+javac -J-XX:TieredStopAtLevel=1 -cp "$jars/zab-examples.jar" -d "$work/classes" \
   zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
-  zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version2Fixture}.java \
+  zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version*Fixture}.java \
   zab-zookeeper/src/test/java/io/zab/zookeeper/compatibility/{ZkFixtureWriter,ZkFixture}.java \
   zab-examples/src/test/java/io/zab/examples/PublicNames.java
 
@@ -62,7 +62,8 @@ add_fixtures() {
   done
   mv "$draft/archives" "$target"
 }
-add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop recycled-segments
+add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop recycled-segments \
+  stateless-observer suspended-node
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
 add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file
 

@@ -26,6 +26,7 @@
     <!-- ShedLock 6 is made for Spring Boot 3, and ShedLock 7 for Spring Boot 4. -->
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-7.version>7.10.1</shedlock-7.version>
+    <test.spring.forks>1</test.spring.forks>
   </properties>
 
   <dependencies>
@@ -200,8 +201,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A second JVM would take longer to load Spring than it saves. -->
-          <forkCount>1</forkCount>
+          <!-- Each JVM loads Spring, so this module has its own, lower number of JVMs. -->
+          <forkCount>${test.spring.forks}</forkCount>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
           </systemPropertyVariables>
@@ -210,18 +211,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes combine.children="append">
-              <!-- These annotation elements have defaults, but japicmp reports them as new abstract methods. -->
-              <exclude>io.zab.spring.ZabListener#enabled()</exclude>
-              <exclude>io.zab.spring.ZabListener#namespace()</exclude>
-              <exclude>io.zab.spring.ZabScheduled#enabled()</exclude>
-              <exclude>io.zab.spring.ZabScheduled#fixedDelay()</exclude>
-              <exclude>io.zab.spring.ZabScheduled#initialDelay()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
       </plugin>
     </plugins>
   </build>

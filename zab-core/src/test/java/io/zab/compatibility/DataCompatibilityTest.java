@@ -3,6 +3,7 @@ package io.zab.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.NodeStatus;
+import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.storage.Inspection;
 import java.io.IOException;
@@ -62,11 +63,21 @@ class DataCompatibilityTest {
                 Files.readAllLines(root.resolve(DataFixtureWriter.TRANSACTIONS)).toArray(String[]::new);
 
         try (FixtureCluster cluster = new FixtureCluster(root, FixtureCluster.NO_SNAPSHOTS)) {
-            cluster.startAll();
-            cluster.propose(1, "after-upgrade").join();
+            int proposer = 1;
+            if (fixture.endsWith("suspended-node.zip")) {
+                startAndRepair(cluster);
+            } else if (fixture.endsWith("stateless-observer.zip")) {
+                cluster.admitObservers();
+                cluster.startAll();
+                proposer = FixtureCluster.OBSERVER;
+                cluster.start(proposer).awaitReady(FixtureCluster.DEADLINE);
+            } else {
+                cluster.startAll();
+            }
+            cluster.propose(proposer, "after-upgrade").join();
 
             // After an unclean stop, proposals that were in flight may follow the acknowledged ones.
-            List<String> applied = cluster.transactions(1);
+            List<String> applied = cluster.transactions(proposer);
             assertThat(applied).startsWith(acknowledged).doesNotHaveDuplicates();
             assertThat(applied).last().asString().endsWith("after-upgrade");
             for (int id : FixtureCluster.IDS) {
@@ -76,6 +87,22 @@ class DataCompatibilityTest {
                 assertThat(status.voter()).as("node %d is a voting member", id).isTrue();
             }
         }
+    }
+
+    private static void startAndRepair(FixtureCluster cluster) throws Exception {
+        assertThat(cluster.start(3).admin().suspendedReason())
+                .as("before any comparison")
+                .isNotNull();
+        cluster.start(2);
+        cluster.start(1).awaitReady(FixtureCluster.DEADLINE);
+        cluster.node(2).awaitReady(FixtureCluster.DEADLINE);
+
+        // Through node 3 itself, so that the request waits until that node has caught up.
+        cluster.node(3)
+                .admin()
+                .repair(PeerId.of(3), PeerId.of(1), FixtureCluster.DEADLINE)
+                .join();
+        cluster.node(3).awaitReady(FixtureCluster.DEADLINE);
     }
 
     private void unzip(Path fixture) throws IOException {

@@ -36,6 +36,8 @@ public final class DataFixtureWriter {
             case "several-epochs" -> writer.writeSeveralEpochs();
             case "unclean-stop" -> writer.writeUncleanStop();
             case "recycled-segments" -> writer.writeRecycledSegments();
+            case "stateless-observer" -> writer.writeStatelessObserver();
+            case "suspended-node" -> writer.writeSuspendedNode();
             default -> throw new IllegalArgumentException("Unknown fixture: " + args[0]);
         }
     }
@@ -76,6 +78,42 @@ public final class DataFixtureWriter {
             }
         }
         haltWithProposalsInFlight(cluster, 10);
+    }
+
+    /** The snapshot and the log hold writes of an observer that has left no files and has not signed off. */
+    private void writeStatelessObserver() throws Exception {
+        FixtureCluster cluster = new FixtureCluster(root, 40);
+        cluster.admitObservers();
+        cluster.startAll();
+        cluster.start(FixtureCluster.OBSERVER).awaitReady(FixtureCluster.DEADLINE);
+        for (int i = 0; i < 60; i++) {
+            cluster.propose(FixtureCluster.OBSERVER, "observed-" + i).join();
+        }
+        write(cluster, 3);
+        haltWithProposalsInFlight(cluster, 1);
+    }
+
+    /** The nodes have agreed once. Node 3 now has a wrong state in its snapshot, and is out of service. */
+    private void writeSuspendedNode() throws Exception {
+        try (FixtureCluster cluster = new FixtureCluster(root, 40)) {
+            cluster.startAll();
+            write(cluster, 10);
+            cluster.node(1).admin().compareReplicas(FixtureCluster.DEADLINE).join();
+            cluster.diverge(3);
+            for (int i = 0; i < 100 || !Files.exists(cluster.dataDir(3).resolve("diverged")); i++) {
+                if (i == 120) {
+                    throw new IllegalStateException("Node 3 still serves after 20 comparisons");
+                }
+                cluster.propose(1, "diverging-" + i).join();
+                if (i >= 100) {
+                    cluster.node(1)
+                            .admin()
+                            .compareReplicas(FixtureCluster.DEADLINE)
+                            .join();
+                }
+            }
+            Files.write(root.resolve(TRANSACTIONS), cluster.transactions(1));
+        }
     }
 
     private void haltWithProposalsInFlight(FixtureCluster cluster, int proposals) {

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.zab.Applied;
 import io.zab.Snapshot;
+import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -29,13 +31,17 @@ final class FixtureCluster implements AutoCloseable {
     static final List<Integer> IDS = List.of(1, 2, 3);
     static final long NO_SNAPSHOTS = 1_000_000;
 
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    /** The id of an observer without a data directory. */
+    static final int OBSERVER = 9;
+
+    static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private final Path root;
     private final long snapshotEvery;
     private final InMemoryNetwork network = new InMemoryNetwork();
     private final Map<Integer, ZabNode> nodes = new TreeMap<>();
     private final Map<Integer, Recorder> recorders = new TreeMap<>();
+    private boolean dynamic;
 
     FixtureCluster(Path root, long snapshotEvery) {
         this.root = root;
@@ -46,14 +52,28 @@ final class FixtureCluster implements AutoCloseable {
         return root.resolve("node-" + id);
     }
 
+    /** Lets the nodes that start later admit observers. */
+    void admitObservers() {
+        dynamic = true;
+    }
+
+    /** Makes a node record further transactions wrongly. */
+    void diverge(int id) {
+        recorders.get(id).suffix = " (wrong)";
+    }
+
     /** Starts one node without waiting for a leader. */
     ZabNode start(int id) {
         Recorder recorder = new Recorder();
-        ZabNode node = ZabNode.builder()
-                .cluster("fixture")
+        ZabNodeBuilder builder = id == OBSERVER
+                ? ZabNode.builder().observer().scratchDir(root)
+                : ZabNode.builder().dataDir(dataDir(id));
+        if (dynamic) {
+            builder.dynamicMembership();
+        }
+        ZabNode node = builder.cluster("fixture")
                 .id(id)
                 .peers("1=a:7400,2=b:7400,3=c:7400")
-                .dataDir(dataDir(id))
                 .transport(network.transport(id))
                 .stateMachine(recorder)
                 .snapshotEvery(snapshotEvery, 1L << 28)
@@ -94,11 +114,12 @@ final class FixtureCluster implements AutoCloseable {
     /** Records every field of every transaction. */
     private static final class Recorder implements StateMachine {
         private final List<String> lines = new ArrayList<>();
+        private volatile String suffix = "";
 
         @Override
         public byte[] apply(Transaction transaction) {
             lines.add(transaction.zxid() + " " + transaction.proposer() + " " + transaction.leaderTime() + " "
-                    + UTF_8.decode(transaction.payload()));
+                    + UTF_8.decode(transaction.payload()) + suffix);
             return new byte[0];
         }
 
@@ -111,6 +132,11 @@ final class FixtureCluster implements AutoCloseable {
                     out.writeUTF(line);
                 }
             };
+        }
+
+        @Override
+        public StateDigest replicaDigest() {
+            return StateDigest.of(1, snapshot());
         }
 
         @Override

@@ -53,8 +53,8 @@ public final class BaselineRelease {
             command.add("-Dmaven.repo.local=" + repository);
         }
         Path target = Files.createDirectories(Path.of("target"));
-        Path output = target.resolve("build-baseline.out");
-        Path log = target.resolve("build-baseline.log");
+        Path output = Files.createTempFile(target, "build-baseline", ".out");
+        Path log = Files.createTempFile(target, "build-baseline", ".log");
         Process process = new ProcessBuilder(command)
                 .directory(ROOT.toFile())
                 .redirectOutput(output.toFile())

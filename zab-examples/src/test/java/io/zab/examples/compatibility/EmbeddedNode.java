@@ -5,7 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.zab.ClusterAdmin;
 import io.zab.Codec;
 import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Snapshot;
+import io.zab.StateDigest;
+import io.zab.StateMachine;
+import io.zab.Transaction;
 import io.zab.embedded.Zab;
+import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.OfferOptions;
@@ -15,12 +21,15 @@ import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
 import java.io.BufferedReader;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,10 +37,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The application of {@link EmbeddedUpgradeTest}. It also runs on the baseline release, so only "compare" uses a newer API.
+ * The application of {@link EmbeddedUpgradeTest}. It also runs on the releases since 0.3.0.
  *
- * <p>Its arguments are a file to which it appends each run of its job, and its settings as {@code key=value}. It answers
- * each line of its input with one line.
+ * <p>Its arguments are a file to which it appends each run of its job, its {@link Features}, and its settings as
+ * {@code key=value}. It answers each line of its input with one line.
  */
 final class EmbeddedNode {
     /** The answer after a failure that an election may cause. */
@@ -40,18 +49,33 @@ final class EmbeddedNode {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(50);
 
+    /** What the application uses. Each constant includes the earlier ones. */
+    enum Features {
+        /** The recipes of 0.3.0. */
+        VERSION_2,
+        /** The recipes of 0.4.0. */
+        VERSION_3,
+        /** A state machine that diverges on request. */
+        DIVERGING
+    }
+
     private EmbeddedNode() {}
 
     public static void main(String[] arguments) throws Exception {
         PrintStream answers = System.out;
         System.setOut(System.err);
         Path runs = Path.of(arguments[0]);
+        Features features = Features.valueOf(arguments[1]);
         Properties settings = new Properties();
         Stream.of(arguments)
-                .skip(1)
+                .skip(2)
                 .map(each -> each.split("=", 2))
                 .forEach(pair -> settings.setProperty(pair[0], pair[1]));
-        try (Zab zab = Zab.start(settings)) {
+        try (Zab zab = Zab.start(settings, node -> {
+            if (features == Features.DIVERGING) {
+                node.stateMachine(new Diverging(Integer.parseInt(settings.getProperty("zab.id"))));
+            }
+        })) {
             zab.job("tick", Schedule.every(Duration.ofMillis(200)))
                     .run(run -> Files.writeString(
                             runs,
@@ -76,7 +100,7 @@ final class EmbeddedNode {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ", 2);
                 try {
-                    answers.println(answer(zab, words[0], words[1]));
+                    answers.println(answer(zab, features, words[0], words[1]));
                 } catch (CompletionException e) {
                     System.err.println(line + " failed: " + e);
                     answers.println(RETRY);
@@ -85,7 +109,7 @@ final class EmbeddedNode {
         }
     }
 
-    private static Object answer(Zab zab, String command, String argument) {
+    private static Object answer(Zab zab, Features features, String command, String argument) {
         return switch (command) {
             case "leader" -> {
                 NodeStatus status = zab.node().status();
@@ -93,7 +117,22 @@ final class EmbeddedNode {
                         ? status.leader().value()
                         : 0;
             }
-            case "round" -> round(zab, argument);
+            case "round" -> {
+                if (features != Features.VERSION_2) {
+                    version3Round(zab, argument);
+                }
+                yield round(zab, argument);
+            }
+            case "diverge" ->
+                zab.node().propose(new byte[1]).thenApply(done -> true).join();
+            case "suspended" -> zab.node().admin().suspendedReason() != null;
+            case "repair" ->
+                zab.node()
+                        .admin()
+                        .repair(zab.node().status().id(), PeerId.of(Integer.parseInt(argument)), Duration.ofMinutes(1))
+                        .join()
+                        .differences()
+                        .isEmpty();
             case "sent" -> zab.config().get("sent/" + argument).join().isPresent();
             case "owned" ->
                 tenants(zab).assignment().join().stream()
@@ -163,7 +202,61 @@ final class EmbeddedNode {
                 .join();
     }
 
+    private static void version3Round(Zab zab, String name) {
+        zab.queue("mails", Codec.strings())
+                .offerAt(name + "-timed", Instant.now().plus(SHORT))
+                .join();
+
+        Coordination shop = zab.inNamespace("shop");
+        shop.lock(name + "-lock").acquire().join();
+        WorkQueue<String> orders =
+                shop.queue(name, Codec.strings(), QueueOptions.defaults().maxAttempts(1));
+        orders.offerAt("later", Instant.now().plus(LONG)).join();
+        orders.offer("declined").join();
+        orders.take(LONG, Duration.ofMinutes(1))
+                .join()
+                .orElseThrow()
+                .nack(SHORT, "card declined")
+                .join();
+        String cause = orders.deadLetters(0, 1).join().get(0).cause();
+        if (!cause.contains("card declined")) {
+            throw new AssertionError("The dead letter has the wrong cause: " + cause);
+        }
+    }
+
     private static WorkGroup tenants(Zab zab) {
         return zab.workGroup("tenants", WorkOptions.defaults().gracePeriod(LONG));
+    }
+
+    /** Differs on the node that proposed last. */
+    private static final class Diverging implements StateMachine {
+        private final int self;
+        private boolean proposed;
+
+        Diverging(int self) {
+            this.self = self;
+        }
+
+        @Override
+        public byte[] apply(Transaction transaction) {
+            proposed = transaction.proposer().value() == self;
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            boolean view = proposed;
+            return out -> out.writeBoolean(view);
+        }
+
+        @Override
+        public StateDigest replicaDigest() {
+            return StateDigest.of(1, snapshot());
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            proposed = in.readBoolean();
+        }
     }
 }

@@ -4,6 +4,7 @@ import static io.zab.server.ChildJvm.DEADLINE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.compatibility.EmbeddedNode.Features;
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.server.ChildJvm;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,22 +26,90 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Upgrades an application that runs a job, a consumer and named workers, and whose log recycles its segments. */
 @Tag("long")
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
 class EmbeddedUpgradeTest extends ProcessUpgrade {
     private static final String RECYCLED_SEGMENT = "\\p{XDigit}{16}-\\p{XDigit}+-\\p{XDigit}{16}\\.log";
+    private static final int OBSERVER = 9;
 
     private final List<String> mails = new ArrayList<>();
     private final Set<String> idsOfKeyedOffer = new HashSet<>();
     private String peers;
     private Path runs;
+    private Features features = Features.VERSION_3;
 
-    @Test
-    void upgradeKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+    @BeforeEach
+    void prepare() throws IOException {
         List<Integer> ports = FreePorts.find(IDS.size());
         peers = IDS.stream().map(id -> id + "=127.0.0.1:" + ports.get(id - 1)).collect(Collectors.joining(","));
         runs = Files.createFile(directory.resolve("runs"));
-        startBaseline();
+    }
+
+    @Test
+    void upgradeFromTheBaselineKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar());
+    }
+
+    @Test
+    void upgradeFromTheThirdReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        features = Features.VERSION_2;
+        upgradeAndVerify(BaselineRelease.exampleJar("0.3.0"));
+    }
+
+    @Test
+    void statelessObserversOfBothVersionsWorkDuringAnUpgrade() throws Exception {
+        start(BaselineRelease.exampleJar());
+        nodes.put(OBSERVER, launch(OBSERVER, CURRENT));
+        roundOnEachNode();
+
+        replace(OBSERVER, release);
+        for (int id : IDS) {
+            roundOnEachNode();
+            restart(id, CURRENT, false);
+        }
+        roundOnEachNode();
+
+        replace(OBSERVER, CURRENT);
+        roundOnEachNode();
+        verifyStep();
+        assertEqualState();
+    }
+
+    @Test
+    void suspensionOutlastsAnUpgradeAndEachVersionRepairsTheOther() throws Exception {
+        features = Features.DIVERGING;
+        start(BaselineRelease.exampleJar());
+        roundOnEachNode();
+        suspend(3);
+
+        replace(3, CURRENT);
+        assertThat(confirms(3, "suspended", "")).isTrue();
+        await("the repair from an old node", () -> confirms(3, "repair", "1"));
+        awaitLeader();
+
+        restart(2, CURRENT, false);
+        suspend(1);
+        await("the repair from a new node", () -> confirms(1, "repair", "2"));
+        awaitLeader();
+        roundOnEachNode();
+        assertEqualState();
+    }
+
+    private void suspend(int id) throws Exception {
+        await("a diverging write", () -> confirms(id, "diverge", ""));
+        await("the suspension of node " + id, () -> {
+            ask(id, "compare", "");
+            return confirms(id, "suspended", "") && Files.exists(dataDir(id).resolve("diverged"));
+        });
+    }
+
+    private void replace(int id, String classPath) throws Exception {
+        nodes.get(id).stop();
+        nodes.put(id, launch(id, classPath));
+    }
+
+    private void upgradeAndVerify(Path releaseJar) throws Exception {
+        start(releaseJar);
 
         upgrade();
 
@@ -51,16 +121,19 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
 
     @Override
     ChildJvm launch(int id, String classPath) throws IOException {
+        // A suspended node does not become ready, and a snapshot from the leader would correct its state.
+        boolean diverging = features == Features.DIVERGING;
         List<String> arguments = List.of(
                 runs.toString(),
+                features.name(),
                 "zab.id=" + id,
                 "zab.peers=" + peers,
-                "zab.data-dir=" + dataDir(id),
+                id == OBSERVER ? "zab.observer=true" : "zab.data-dir=" + dataDir(id),
                 "zab.tls.enabled=false",
-                "zab.startup-timeout=" + DEADLINE,
+                "zab.startup-timeout=" + (diverging ? "0s" : DEADLINE),
                 "zab.segment-size=64KB",
-                "zab.snapshot-every.transactions=50",
-                "zab.snapshot-every.log-size=1MB");
+                "zab.snapshot-every.transactions=" + (diverging ? 100_000 : 50),
+                "zab.snapshot-every.log-size=" + (diverging ? "64MB" : "1MB"));
         return new ChildJvm(classPath, EmbeddedNode.class.getName(), arguments, home(id).resolve("log"), true);
     }
 
@@ -76,6 +149,9 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
             return false;
         }
         mails.add(name);
+        if (features != Features.VERSION_2) {
+            mails.add(name + "-timed");
+        }
         idsOfKeyedOffer.add(answer);
         return true;
     }
@@ -96,7 +172,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
             await("the delivery of " + mail, () -> confirms(1, "sent", mail));
         }
         await("an owner for each item", () -> confirms(1, "owned", ""));
-        await("the job on all nodes", () -> ask(1, "runners", "").equals("" + IDS.size()));
+        await("the job on all nodes", () -> ask(1, "runners", "").equals("" + nodes.size()));
         long before = Files.size(runs);
         await("a further run of the job", () -> Files.size(runs) > before);
     }

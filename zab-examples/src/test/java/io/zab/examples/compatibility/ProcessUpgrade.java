@@ -18,20 +18,20 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three processes from the baseline release to the current code, and compares their state after each step.
+ * Upgrades three processes from a release to the current code, and compares their state after each step.
  * Each version leads a follower of the other version that has missed writes. A subclass supplies the program.
  */
 abstract class ProcessUpgrade {
     static final List<Integer> IDS = List.of(1, 2, 3);
 
-    private static final String CURRENT = System.getProperty("java.class.path");
+    static final String CURRENT = System.getProperty("java.class.path");
     private static final int RESTARTS_MAX = 5;
 
-    private static String baseline;
+    /** The class path of the old nodes. */
+    String release;
 
     final Map<Integer, ChildJvm> nodes = new TreeMap<>();
     private int rounds;
@@ -52,11 +52,6 @@ abstract class ProcessUpgrade {
     /** Checks what must hold after each step, when all nodes run. */
     abstract void verifyStep() throws Exception;
 
-    @BeforeAll
-    static void buildRelease() throws Exception {
-        baseline = BaselineRelease.exampleJar() + File.pathSeparator + Path.of("target/test-classes");
-    }
-
     @AfterEach
     void killNodes() throws InterruptedException {
         for (ChildJvm node : nodes.values()) {
@@ -65,9 +60,10 @@ abstract class ProcessUpgrade {
         }
     }
 
-    void startBaseline() throws Exception {
+    void start(Path releaseJar) throws Exception {
+        release = releaseJar + File.pathSeparator + Path.of("target/test-classes");
         for (int id : IDS) {
-            nodes.put(id, launch(id, baseline));
+            nodes.put(id, launch(id, release));
         }
         awaitLeader();
     }
@@ -87,7 +83,7 @@ abstract class ProcessUpgrade {
         int restarts = 0;
         do {
             assertThat(restarts++).as("restarts after which node %d led", last).isLessThan(RESTARTS_MAX);
-            restart(last, baseline, true);
+            restart(last, release, true);
         } while (awaitLeader() == last);
         useAndCompare();
 
@@ -95,7 +91,7 @@ abstract class ProcessUpgrade {
         useAndCompare();
     }
 
-    private void restart(int id, String classPath, boolean missWrites) throws Exception {
+    void restart(int id, String classPath, boolean missWrites) throws Exception {
         nodes.get(id).stop();
         nodes.remove(id);
         if (missWrites) {
@@ -119,7 +115,7 @@ abstract class ProcessUpgrade {
         }
     }
 
-    private int awaitLeader() throws Exception {
+    int awaitLeader() throws Exception {
         Set<Integer> leaders = new HashSet<>();
         await("one leader of all nodes", () -> {
             leaders.clear();

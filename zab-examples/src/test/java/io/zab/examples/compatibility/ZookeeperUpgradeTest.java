@@ -37,7 +37,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Upgrades {@code zookeeper serve} while one session stays with each node, and a further one moves between them. */
 @Tag("long")
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
 class ZookeeperUpgradeTest extends ProcessUpgrade {
     private static final int SESSION_MILLIS = 120_000;
@@ -64,14 +64,28 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
-    void sessionsKeepTheirEphemeralNodesAndWatches() throws Exception {
+    void upgradeFromTheBaselineKeepsEphemeralNodesAndWatches() throws Exception {
+        startWithSessions(BaselineRelease.exampleJar());
+        await("version 2 of the mount on the old nodes", this::chargesASharedAclOnce);
+        upgradeAndVerify();
+    }
+
+    @Test
+    void upgradeFromTheThirdReleaseKeepsEphemeralNodesAndWatches() throws Exception {
+        startWithSessions(BaselineRelease.exampleJar("0.3.0"));
+        upgradeAndVerify();
+    }
+
+    private void startWithSessions(Path releaseJar) throws Exception {
         ports = FreePorts.find(3 * IDS.size());
-        startBaseline();
+        start(releaseJar);
         for (int id : IDS) {
             open(address(id));
         }
         open(IDS.stream().map(this::address).collect(Collectors.joining(",")));
+    }
 
+    private void upgradeAndVerify() throws Exception {
         upgrade();
 
         assertThat(steps).hasSize(STEPS);

@@ -64,7 +64,11 @@ class RecipeDataCompatibilityTest {
             assertStoredValuesAreUsed(zab);
             assertShortTimersFire(zab);
             if (!fixture.getParent().endsWith("0.2.0")) {
-                assertVersion2StateIsKept(cluster);
+                boolean version3 = !fixture.getParent().endsWith("0.3.0");
+                assertVersion2StateIsKept(cluster, version3);
+                if (version3) {
+                    assertVersion3StateIsKept(cluster);
+                }
             }
 
             // The long timers have not fired with the short ones.
@@ -107,7 +111,7 @@ class RecipeDataCompatibilityTest {
         assertThat(zab.config().get(EXPIRING + "key").join()).isEmpty();
     }
 
-    private void assertVersion2StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+    private void assertVersion2StateIsKept(TestCluster<Coordination> cluster, boolean version3) throws IOException {
         for (int id : cluster.ids()) {
             assertThat(Version2Fixture.describe(cluster.get(id)))
                     .as("state of node %d", id)
@@ -129,12 +133,30 @@ class RecipeDataCompatibilityTest {
                 () -> Version2Fixture.status(zab, "failed").lastSuccessTime().isPresent());
 
         WorkQueue<String> mails = Version2Fixture.expiringMails(zab);
-        cluster.await(
-                "the take's attempt limit applies", () -> mails.stats().join().dead() == 1);
+        if (version3) {
+            // Version 3 retries after a crash, unless the lease expires before the taker's restart is known.
+            cluster.await("the lease ends", () -> mails.stats().join().leased() == 0);
+            if (mails.stats().join().dead() == 0) {
+                assertThat(take(mails)).isEqualTo("last attempt, attempt 2");
+            }
+        } else {
+            cluster.await(
+                    "the take's attempt limit applies",
+                    () -> mails.stats().join().dead() == 1);
+        }
         cluster.await("the key is forgotten", () -> {
             Version2Fixture.offerOnce(mails, "forgotten", LONG);
             return mails.stats().join().ready() == 1;
         });
+    }
+
+    private void assertVersion3StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            assertThat(Version3Fixture.describe(cluster.get(id)))
+                    .as("state of node %d", id)
+                    .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version3Fixture.STATE)));
+        }
+        assertThat(take(Version3Fixture.reminders(cluster.get(1)))).isEqualTo("due, attempt 1");
     }
 
     private static String take(WorkQueue<String> queue) {

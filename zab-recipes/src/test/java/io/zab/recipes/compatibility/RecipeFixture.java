@@ -45,7 +45,8 @@ final class RecipeFixture {
     }
 
     static Coordination mount(ZabNodeBuilder builder, Path dataDir, Duration lease) {
-        Coordination zab = Coordination.create(CoordinationOptions.defaults().lease(lease));
+        Coordination zab =
+                Coordination.create(CoordinationOptions.defaults().lease(lease).application("fixture"));
         builder.cluster("fixture").storage(Storage.directory(dataDir)).mount(zab.mount());
         return zab;
     }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,10 +92,15 @@ public final class RecipeFixtureWriter {
         writeValues(cluster.get(1));
         takeHolds(cluster.get(1));
         Version2Fixture.write(cluster);
+        Version3Fixture.write(cluster);
         queueWaiters(cluster.get(2));
+        Files.write(out.resolve(Version3Fixture.STATE), Version3Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version2Fixture.STATE), Version2Fixture.describe(cluster.get(1)));
         startShortTimers();
         Version2Fixture.startShortTimers(cluster.get(1), SHORT);
+        Version3Fixture.reminders(cluster.get(1))
+                .offerAt("due", Instant.now().plus(SHORT))
+                .join();
         Files.write(out.resolve(RecipeFixture.STATE), RecipeFixture.describe(cluster.get(1)));
     }
 

@@ -44,6 +44,9 @@ public final class ZkFixtureWriter {
         Path data = (treeOnly || name.equals("backup") ? scratch : out).resolve(ZkFixture.DATA);
         writeTree(tree);
         try (ZkFixture fixture = new ZkFixture(data, tree, LONG)) {
+            fixture.cluster.await(
+                    "version 2 of the mount",
+                    () -> fixture.cluster.get(1).mount().activeVersion() >= 2);
             ZooKeeper client = fixture.connect(LONG_MILLIS);
             ZkFixture.logIn(client);
             if (!treeOnly) {
@@ -117,5 +120,7 @@ public final class ZkFixtureWriter {
                 Op.setData("/app/secret", new byte[] {4}, 2)));
         client.delete("/app/deleted", 0);
         client.setACL("/app/PERSISTENT", READ_ACL_UNSAFE, 0);
+        // Version 2 counts the nodes that share an ACL.
+        client.create("/app/shared-acl", null, CREATOR_ALL_ACL, CreateMode.PERSISTENT);
     }
 }

@@ -28,11 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 class OlderReleasesUpgradeTest {
     private static String first;
     private static String second;
+    private static String third;
 
     @BeforeAll
     static void buildReleases() throws Exception {
         first = BaselineRelease.exampleJar("0.1.0").toString();
         second = BaselineRelease.exampleJar("0.2.0").toString();
+        third = BaselineRelease.exampleJar("0.3.0").toString();
+    }
+
+    @Test
+    void upgradeFromTheThirdReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(third, directory);
     }
 
     @Test
