@@ -59,4 +59,4 @@ groups:
       - alert: ZabReplicasDiffer
         expr: max by(zab_cluster) (zab_replicas_differences) > 0
       - alert: ZabDeadLetters
-        expr: max by(zab_cluster, name) (zab_queue_depth{state="dead"}) > 0
+        expr: max by(zab_cluster, name, queue) (zab_queue_depth{state="dead"}) > 0

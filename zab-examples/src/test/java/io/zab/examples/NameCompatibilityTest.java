@@ -40,7 +40,18 @@ class NameCompatibilityTest {
         assertNoneMissing(
                 routes,
                 current.routes(routes.stream().map(route -> route.split(" ")[1]).toList()));
-        assertNoneMissing(released(prefix + "meters.txt"), current.meters());
+        // A meter may gain tags, because a query that selects by the released ones still finds it.
+        List<List<String>> meters = current.meters().stream()
+                .map(NameCompatibilityTest::nameAndTags)
+                .toList();
+        assertThat(released(prefix + "meters.txt"))
+                .isNotEmpty()
+                .allMatch(
+                        old -> meters.stream().anyMatch(meter -> meter.containsAll(nameAndTags(old))), "still exists");
+    }
+
+    private static List<String> nameAndTags(String meter) {
+        return List.of(meter.split("[{,}]"));
     }
 
     private static List<String> released(String list) throws IOException {

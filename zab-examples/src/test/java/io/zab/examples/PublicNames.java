@@ -34,7 +34,8 @@ public final class PublicNames implements AutoCloseable {
     private static final Pattern OPTION = Pattern.compile("(?m)^(?: {2}(-\\w), | {6})(--[\\w-]+)");
     private static final Pattern LISTENING = Pattern.compile("is listening at (http://\\S+)");
     /** The values of these labels depend on the cluster or the application. */
-    private static final Pattern OPEN_LABEL = Pattern.compile("\\b(zab_cluster|zab_node|peer|name|le)=\"[^\"]*\"");
+    private static final Pattern OPEN_LABEL =
+            Pattern.compile("\\b(zab_cluster|zab_node|peer|name|queue|le)=\"[^\"]*\"");
 
     /** Stands for a second voter, without which the node has no meters for peers. */
     private final ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));

@@ -37,7 +37,7 @@ public final class ConsumerMetrics implements MeterBinder, AutoCloseable {
     public synchronized void bindTo(MeterRegistry registry) {
         Meters all = new Meters(registry, node);
         byQueue.forEach((queue, consumers) -> {
-            Meters meters = all.group("name", queue);
+            Meters meters = all.group("name", queue).group("queue", queue);
             // The gauge keeps the list reachable for the counters.
             meters.gauge(
                     "zab.consumer.active",

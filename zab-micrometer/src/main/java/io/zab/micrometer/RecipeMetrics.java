@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Publishes held locks, waiters, queue depth, owned work and jobs. It needs zab-recipes. Thread-safe.
  *
  * <p>An application may use any number of names, so a recipe gets its own time series only if its name is passed to the
- * constructor. All others are summed under the tag {@code name="(other)"}.
+ * constructor. All others are summed under the tag {@code name="(other)"}. A queue's depth also has the tag
+ * {@code queue} with its {@linkplain Coordination#fullName full name}, as the meters of its consumers do.
  */
 public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /** The value of the tag {@code name} for all recipes that have no time series of their own. */
@@ -56,7 +58,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    private record Reading(long atNanos, Map<String, Counts> byName, JobGauges jobs) {}
+    private record Reading(long atNanos, Map<String, Counts> byName, Map<String, Counts> byQueue, JobGauges jobs) {}
 
     private static final QueueStats NO_MESSAGES = new QueueStats(0, 0, 0, 0, 0);
 
@@ -64,6 +66,9 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final Coordination recipes;
     private final Set<String> names;
     private final Set<String> addedJobs = new HashSet<>();
+    /** Maps the tag {@code queue} of each depth to its tag {@code name}. */
+    private final Map<String, String> queues = new ConcurrentHashMap<>();
+
     private final List<Meters> bindings = new ArrayList<>();
     private volatile @Nullable Reading latest;
 
@@ -92,6 +97,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
             throw new IllegalArgumentException(
                     "The name " + OTHER + " stands for all recipes without their own metrics. Leave it out");
         }
+        this.names.forEach(name -> queues.put(recipes.fullName(name), name));
     }
 
     @Override
@@ -105,6 +111,8 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                 () -> Limits.TOTAL_BYTES);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
+        bindDepths(meters, OTHER, OTHER);
+        queues.forEach((queue, name) -> bindDepths(meters, name, queue));
         addedJobs.forEach(job -> bindLastSuccess(meters, job));
         bindings.add(meters);
     }
@@ -116,6 +124,19 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
+    /**
+     * Gives one more queue its own {@code zab.queue.depth}, unless {@link Overview#ENTRIES_MAX} names already have one. Its
+     * tag {@code name} stays {@link #OTHER}, so sums by that tag do not change. Idempotent.
+     */
+    public synchronized void publishDepth(String fullName) {
+        if (queues.size() < Overview.ENTRIES_MAX
+                && !fullName.equals(OTHER)
+                && queues.putIfAbsent(fullName, OTHER) == null) {
+            latest = null;
+            bindings.forEach(meters -> bindDepths(meters, OTHER, fullName));
+        }
+    }
+
     private void bindLastSuccess(Meters meters, String job) {
         JobGauges.bindLastSuccess(meters, job, () -> recipes.jobControl(job).localStatus());
     }
@@ -123,10 +144,6 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private void bindName(Meters meters, String name) {
         bind(meters, "zab.locks.held", "Holds of this node on locks and semaphores", name, Counts::held);
         bind(meters, "zab.locks.waiters", "Lock requests of this node that are waiting", name, Counts::waiters);
-        bindDepth(meters, name, "delayed", Counts::delayed);
-        bindDepth(meters, name, "ready", Counts::ready);
-        bindDepth(meters, name, "leased", Counts::leased);
-        bindDepth(meters, name, "dead", Counts::dead);
         bind(meters, "zab.work.owned", "Work items that this node owns", name, Counts::owned);
         bind(meters, "zab.work.unowned", "Work items in the cluster without an owner", name, Counts::unowned);
         JobGauges.bind(meters, name, () -> reading().jobs);
@@ -136,13 +153,22 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         meters.gauge(meter, description, () -> value.applyAsInt(counts(name)), "name", name);
     }
 
-    private void bindDepth(Meters meters, String name, String state, ToIntFunction<Counts> value) {
+    private void bindDepths(Meters meters, String name, String queue) {
+        bindDepth(meters, name, queue, "delayed", Counts::delayed);
+        bindDepth(meters, name, queue, "ready", Counts::ready);
+        bindDepth(meters, name, queue, "leased", Counts::leased);
+        bindDepth(meters, name, queue, "dead", Counts::dead);
+    }
+
+    private void bindDepth(Meters meters, String name, String queue, String state, ToIntFunction<Counts> value) {
         meters.gauge(
                 "zab.queue.depth",
                 "Messages in the cluster's queues, by state",
-                () -> value.applyAsInt(counts(name)),
+                () -> value.applyAsInt(reading().byQueue.getOrDefault(queue, Counts.ZERO)),
                 "name",
                 name,
+                "queue",
+                queue,
                 "state",
                 state);
     }
@@ -156,7 +182,11 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
             PeerId self = node.status().id();
             Overview overview = recipes.overview(names);
-            reading = new Reading(System.nanoTime(), read(overview, self), new JobGauges(overview, self));
+            Overview depths = queues.keySet().equals(names)
+                    ? overview
+                    : recipes.inNamespace("").overview(queues.keySet());
+            reading = new Reading(
+                    System.nanoTime(), read(overview, self), read(depths, self), new JobGauges(overview, self));
             latest = reading;
         }
         return reading;

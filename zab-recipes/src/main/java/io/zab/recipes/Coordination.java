@@ -119,6 +119,11 @@ public final class Coordination {
         return new Coordination(engine, mount, scope, new Namespace(namespace));
     }
 
+    /** Returns the name under which the cluster stores a recipe of this namespace, such as {@code shop:orders}. */
+    public String fullName(String name) {
+        return namespace.full(name);
+    }
+
     /** Returns the exclusive lock with this name. */
     public FencedLock lock(String name) {
         return engine.lock(full(name));

@@ -46,7 +46,7 @@ class MonitorPageTest {
     private static final Pattern SELECTOR = Pattern.compile("\\b(zab_\\w+)(?:\\{(\\w+)!?=(\"\\w+\")})?");
 
     /** Tags whose values depend on the cluster or the application. */
-    private static final Set<String> OPEN_TAGS = Set.of("peer", "name");
+    private static final Set<String> OPEN_TAGS = Set.of("peer", "name", "queue");
 
     private static final PrometheusMeterRegistry REGISTRY = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private static TestCluster<Coordination> cluster;
