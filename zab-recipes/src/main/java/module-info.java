@@ -15,6 +15,9 @@ module io.zab.recipes {
     exports io.zab.recipes.lock;
     exports io.zab.recipes.queue;
     exports io.zab.recipes.work;
+    exports io.zab.recipes.internal to
+            io.zab.embedded,
+            io.zab.spring;
     exports io.zab.recipes.internal.client to
             io.zab.spring;
     exports io.zab.recipes.internal.console to

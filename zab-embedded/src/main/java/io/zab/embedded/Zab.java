@@ -5,6 +5,7 @@ import io.zab.StartException;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
@@ -17,6 +18,7 @@ import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
+import io.zab.recipes.internal.Engine;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
@@ -33,6 +35,7 @@ import io.zab.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
@@ -53,7 +56,7 @@ import java.util.function.Consumer;
  * builder to a function just before the start, to add mounts, a state machine or a listener. A start that fails throws
  * {@link StartException} and leaves nothing running.
  *
- * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain Coordination#finishBackgroundWork() finishes
+ * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain #onShutdown waits for
  * its background work}. It stays open, because the application's own shutdown hooks may use it. Call {@link #close()} in
  * such a hook to also free its holds at once and transfer its leadership. {@link System#exit} does not wait for background
  * work, so call {@code close()} before it.
@@ -65,16 +68,28 @@ public final class Zab implements AutoCloseable {
     private final ManagedNode managed;
     private final Coordination recipes;
     private final Thread shutdownHook;
+    private volatile ShutdownAction shutdownAction = ShutdownAction.OFF;
 
     private Zab(ManagedNode managed) {
         this.managed = managed;
         this.recipes = managed.coordination();
         this.own = recipes.newScope();
-        this.shutdownHook = new ShutdownHook(recipes::finishBackgroundWork);
+        this.shutdownHook = new ShutdownHook(() -> {
+            if (shutdownAction == ShutdownAction.INTERRUPT) {
+                recipes.finishBackgroundWork();
+            } else {
+                Engine.of(recipes).drainBackgroundWork();
+            }
+        });
     }
 
-    private Zab finishingOnShutdown() {
-        changeHooks(runtime -> runtime.addShutdownHook(shutdownHook));
+    /** Sets what happens when the JVM shuts down, as {@code zab.shutdown-hook} does, and returns this object. */
+    public synchronized Zab onShutdown(ShutdownAction action) {
+        shutdownAction = Objects.requireNonNull(action, "action");
+        changeHooks(runtime -> runtime.removeShutdownHook(shutdownHook));
+        if (action != ShutdownAction.OFF) {
+            changeHooks(runtime -> runtime.addShutdownHook(shutdownHook));
+        }
         return this;
     }
 
@@ -114,7 +129,7 @@ public final class Zab implements AutoCloseable {
     private static Zab standalone(ZabNodeBuilder builder, Consumer<ZabNodeBuilder> setup) {
         Coordination recipes = Coordination.create();
         setup.accept(builder.mount(recipes.mount()));
-        return of(Standalone.start(builder), recipes).finishingOnShutdown();
+        return of(Standalone.start(builder), recipes).onShutdown(ShutdownAction.WAIT);
     }
 
     /**
@@ -155,9 +170,14 @@ public final class Zab implements AutoCloseable {
 
     static Zab launch(Map<String, String> source, Consumer<ZabNodeBuilder> setup) {
         Values values = new Values(Launcher.ZAB).read(source);
+        ShutdownAction action = values.parse(
+                        Key.SHUTDOWN_HOOK,
+                        "wait, interrupt or off",
+                        text -> ShutdownAction.valueOf(text.toUpperCase(Locale.ROOT)))
+                .orElse(ShutdownAction.WAIT);
         return new Zab(new NodeSettings(values, ZabNode.builder(), new TransportSettings(NettyTransport.builder()))
                         .start(setup))
-                .finishingOnShutdown();
+                .onShutdown(action);
     }
 
     /**

@@ -65,6 +65,7 @@ class KeysTest {
             zab.id=3                              | zab.id=3 is not in zab.peers
             zab.standalone=true                   | zab.standalone is true, but zab.peers
             zab.standalone=ture                   | zab.standalone is "ture"
+            zab.shutdown-hook=never               | Use wait, interrupt or off
             zab.peer=1                            | zab.peer is not a setting
             ZAB_CLUSTR=a                          | ZAB_CLUSTR is not a setting
             ZAB_HEARTBEAT=50ms                    | Did you mean ZAB_TIMEOUTS_HEARTBEAT?

@@ -8,6 +8,7 @@ import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
+import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
 import io.zab.embedded.internal.PropertyException;
@@ -176,8 +177,10 @@ public final class ZabAutoConfiguration {
     @ConditionalOnClass(TransactionExecutionListener.class)
     static class Transactions {
         @Bean
-        static RollbackOnInterrupt zabRollbackOnInterrupt() {
-            return new RollbackOnInterrupt();
+        static RollbackOnInterrupt zabRollbackOnInterrupt(ConfigurableEnvironment environment) {
+            return new RollbackOnInterrupt(Binder.get(environment)
+                    .bind(Key.TASKS_ROLLBACK_AFTER_INTERRUPT.toString(), Boolean.class)
+                    .orElseGet(() -> false));
         }
     }
 }

@@ -76,6 +76,7 @@ record ZabProperties(
         @DefaultValue Timeouts timeouts,
         @DefaultValue OutstandingMax outstandingMax,
         @DefaultValue SnapshotEvery snapshotEvery,
+        @DefaultValue Tasks tasks,
         @DefaultValue Backup backup,
         @DefaultValue Recipes recipes,
         @DefaultValue Metrics metrics,
@@ -148,6 +149,21 @@ record ZabProperties(
      */
     record SnapshotEvery(
             @Nullable Long transactions, @Nullable DataSize logSize) {}
+
+    /**
+     * The options of jobs and listeners. Their users read the environment, because they exist before this bean.
+     *
+     * @param enabled Whether this instance runs its ZabScheduled and ZabListener methods. It can send messages either way.
+     * @param requireDecorators Whether a call fails if a TaskDecorator fails. By default it runs without that decorator.
+     * @param rollbackAfterInterrupt Whether a transaction also rolls back if it begins while zab's interrupt is pending.
+     * @param waitInCloseEvent Whether shutdown waits for running calls in the ContextClosedEvent, and so delays later
+     *     listeners of that event.
+     */
+    record Tasks(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("false") boolean requireDecorators,
+            @DefaultValue("false") boolean rollbackAfterInterrupt,
+            @DefaultValue("false") boolean waitInCloseEvent) {}
 
     /**
      * The scheduled backups.

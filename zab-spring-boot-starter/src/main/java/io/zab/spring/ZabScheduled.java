@@ -22,12 +22,11 @@ import java.lang.annotation.Target;
  * <p>Declare a lazy bean by its class. If its {@code @Bean} method returns an interface that hides the annotations, the
  * methods do not run, and creating the bean fails.
  *
- * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. One that throws instead of
- * returning a task, for example because it needs a web request, is skipped with a warning. All are skipped if one
- * throws a {@code NullPointerException} before it calls the method.
+ * <p>The {@code TaskDecorator} beans that Spring Boot gives its scheduler wrap each call. One that fails, for
+ * example because it needs a web request, is skipped with a warning, unless {@code zab.tasks.require-decorators} is set.
  *
  * <p>When zab interrupts a call, its open transactions roll back, even if the method returns normally. To record
- * progress, catch the interrupt and use a new transaction before you restore the thread's interrupt status.
+ * progress, catch the interrupt and use a new transaction.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -43,7 +42,7 @@ public @interface ZabScheduled {
     /** The time zone of the cron expression. The default is UTC, because the zones of the instances may differ. */
     String zone() default "";
 
-    /** The period with its unit, such as {@code 30s} or {@code PT5M}. */
+    /** The period with its unit, such as {@code 30s} or {@code PT5M}. Runs start at its multiples in UTC. */
     String fixedRate() default "";
 
     /** The time from the end of a run on any instance to the start of the next, with its unit. */

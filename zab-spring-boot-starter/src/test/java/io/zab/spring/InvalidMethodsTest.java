@@ -9,6 +9,7 @@ import io.zab.recipes.queue.Delivery;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,13 @@ class InvalidMethodsTest {
         void work(String text) {}
     }
 
+    static class Suspending {
+        @ZabListener("q")
+        Object work(String text, Continuation<Object> continuation) {
+            return text;
+        }
+    }
+
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 arguments(BadCron.class, "0 0 25 * * *"),
@@ -165,6 +173,7 @@ class InvalidMethodsTest {
                 arguments(JobWithParameter.class, "other parameters than one JobRun"),
                 arguments(AlsoScheduled.class, "Remove @Scheduled"),
                 arguments(Asynchronous.class, "Remove @Async"),
+                arguments(Suspending.class, "Kotlin suspend function"),
                 arguments(Static.class, "is static"),
                 arguments(Prototype.class, "not a singleton"),
                 arguments(SameName.class, "\"report\" is already used by"),

@@ -22,9 +22,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.task.TaskDecorator;
 
 /** Applies Spring's expressions, observations, decorators, threads and shutdown timeout to jobs and listeners. */
@@ -190,6 +195,152 @@ class MethodSettingsTest {
                 });
 
         assertThat(events.queue).containsExactly("finished");
+    }
+
+    @Test
+    void workRunsAlthoughTheDecoratorNeedsARequest() {
+        TaskDecorator needsRequest = task -> () -> {
+            throw new IllegalArgumentException("Thrown by the test");
+        };
+        both(() -> events.add("ran"))
+                .withBean(TaskDecorator.class, () -> needsRequest)
+                .run(context -> {
+                    context.getBean(ZabTemplate.class).send("queue", "text");
+                    var queue = context.getBean(Zab.class).queue("queue", Codec.bytes());
+                    await(
+                            "the calls have ended",
+                            () -> events.queue.size() == 2
+                                    || queue.stats().get().dead() == 1);
+                    assertThat(events.queue).containsExactly("ran", "ran");
+                });
+    }
+
+    @Test
+    void requiredDecoratorThatThrowsFailsTheCall() {
+        TaskDecorator refusing = task -> () -> {
+            throw new IllegalArgumentException("Thrown by the test");
+        };
+        both(() -> events.add("ran"))
+                .withPropertyValues("zab.tasks.require-decorators=true")
+                .withBean(TaskDecorator.class, () -> refusing)
+                .run(context -> {
+                    context.getBean(ZabTemplate.class).send("queue", "text");
+                    var queue = context.getBean(Zab.class).queue("queue", Codec.bytes());
+                    await("it is a dead letter", () -> queue.stats().get().dead() == 1);
+                });
+        assertThat(events.queue).isEmpty();
+    }
+
+    @Test
+    void workIsSwitchedOffButTheTemplateSends() {
+        both(() -> events.add("ran"))
+                .withPropertyValues("zab.tasks.enabled=false")
+                .run(context -> {
+                    context.getBean(ZabTemplate.class).send("queue", "text");
+                    Zab zab = context.getBean(Zab.class);
+                    assertThat(zab.queue("queue", Codec.bytes()).stats().get().ready())
+                            .isOne();
+                    assertThat(zab.overview().jobs()).isEmpty();
+                });
+        assertThat(events.queue).isEmpty();
+    }
+
+    @Test
+    void queueHasTheSameTagInAllMeters() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        Work failing = () -> {
+            throw new Exception("Thrown by the test");
+        };
+        both(failing)
+                .withPropertyValues("zab.namespace=shop", "zab.metrics.recipe-names=named")
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    context.getBeanProvider(MeterBinder.class).forEach(binder -> binder.bindTo(meters));
+                    List.of("named", "unnamed", "queue")
+                            .forEach(queue -> context.getBean(ZabTemplate.class).send(queue, "text"));
+                    await("the dead letter is counted", () -> depth(meters, "(other)", "shop:queue", "dead") == 1);
+
+                    assertThat(depth(meters, "(other)", "(other)", "dead")).isZero();
+                    assertThat(depth(meters, "(other)", "(other)", "ready")).isOne();
+                    assertThat(depth(meters, "named", "shop:named", "ready")).isOne();
+                    assertThat(meters.getMeters())
+                            .filteredOn(
+                                    meter -> "shop:queue".equals(meter.getId().getTag("queue")))
+                            .map(meter -> meter.getId().getName())
+                            .contains("zab.consumer.active", "zab.consumer.deliveries", "zab.listener.execution");
+                });
+    }
+
+    private static double depth(MeterRegistry meters, String name, String queue, String state) {
+        return meters.get("zab.queue.depth")
+                .tags("name", name, "queue", queue, "state", state)
+                .gauge()
+                .value();
+    }
+
+    record Daily(Runnable priceImport) {
+        @ZabScheduled(fixedRate = "24h", initialDelay = "1s")
+        void atMidnight() {}
+
+        @ZabScheduled(fixedDelay = "24h", initialDelay = "1s")
+        void refresh() {
+            priceImport.run();
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void jobWithAnInitialDelayRunsAfterItOrWarns(CapturedOutput log) {
+        application()
+                .withBean("daily", Daily.class, () -> new Daily(() -> events.add("ran")))
+                .run(context -> assertThat(events.next()).isEqualTo("ran"));
+
+        assertThat(log.getAll().lines().filter(line -> line.contains("initialDelay")))
+                .singleElement()
+                .asString()
+                .contains("daily.atMidnight", "T00:00:00Z", "fixedDelay");
+    }
+
+    record Archive(Events events, CountDownLatch closing) {
+        @EventListener(ContextClosedEvent.class)
+        void onClose() {
+            closing.countDown();
+        }
+
+        @ZabScheduled(fixedDelay = "1h")
+        void run() throws InterruptedException {
+            events.add("began");
+            closing.await();
+            events.add("finished");
+        }
+    }
+
+    @Test
+    void jobHearsTheCloseEventAndEndsBeforeUnrelatedBeansStop() {
+        archive()
+                .run(context ->
+                        assertThat(List.of(events.next(), events.next())).contains("began"));
+
+        assertThat(events.queue).containsExactly("finished", "stopped", "destroyed");
+    }
+
+    @Test
+    void jobCanEndBeforeTheCloseEventReachesOtherListeners() {
+        archive()
+                .withPropertyValues(
+                        "zab.tasks.wait-in-close-event=true", "spring.lifecycle.timeout-per-shutdown-phase=200ms")
+                .run(context ->
+                        assertThat(List.of(events.next(), events.next())).contains("began"));
+
+        assertThat(events.queue).containsExactly("stopped", "destroyed");
+    }
+
+    private ApplicationContextRunner archive() {
+        return application()
+                .withBean(AnnotatedMethodsTest.Database.class, events)
+                .withBean(Archive.class, events, new CountDownLatch(1));
     }
 
     private List<Object> eventsOfBoth(ApplicationContext context) throws InterruptedException {

@@ -271,7 +271,7 @@ public final class Values {
         }
     }
 
-    private <T> Optional<T> parse(Key key, String expected, Function<String, T> parser) {
+    public <T> Optional<T> parse(Key key, String expected, Function<String, T> parser) {
         try {
             return text(key).map(parser);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {

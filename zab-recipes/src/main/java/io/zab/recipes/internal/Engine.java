@@ -55,8 +55,10 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -174,13 +176,30 @@ public final class Engine {
     }
 
     public void finishBackgroundWorkWithDefault(Scope scope, Duration timeout) {
+        beginStop(scope, timeout);
+        finishBackgroundWork(scope, null);
+    }
+
+    /** Stops all consumers, runners and workers without waiting. The timeout applies where their options set none. */
+    public void beginStop(Scope scope, Duration timeout) {
         client.runLocked(() -> {
             consumers.stopWithDefault(scope, timeout);
             jobs.all().stream()
                     .filter(runner -> scope.covers(runner.scope()))
                     .forEach(runner -> runner.stopWithDefault(timeout));
         });
-        finishBackgroundWork(scope, null);
+        groups.drainAll(scope, Duration.ZERO);
+    }
+
+    /** Takes no further work, and waits for the node's running work within its timeouts. It interrupts nothing. */
+    public void drainBackgroundWork() {
+        List<CompletableFuture<Void>> drains = new ArrayList<>();
+        client.runLocked(() -> {
+            drains.addAll(consumers.drain());
+            jobs.all().forEach(runner -> drains.add(runner.drain()));
+        });
+        groups.drainAll(Scope.NODE, null);
+        drains.forEach(CompletableFuture::join);
     }
 
     List<Thread> electionThreads() {

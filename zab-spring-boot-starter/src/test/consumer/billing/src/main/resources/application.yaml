@@ -29,9 +29,11 @@ management:
   endpoints:
     web:
       exposure:
-        include: health,metrics,zab,zabbackup
+        include: health,metrics,zab,zabbackup,zabreplicas
   endpoint:
     zab:
+      access: unrestricted
+    zabreplicas:
       access: unrestricted
     zabbackup:
       access: unrestricted

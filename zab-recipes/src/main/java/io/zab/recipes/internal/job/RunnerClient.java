@@ -4,6 +4,7 @@ import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.client.Claim;
+import io.zab.recipes.internal.client.Drains;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
@@ -431,9 +432,18 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     private void beginStop() {
-        if (mode == Mode.SERVING) {
+        if (mode == Mode.SERVING || (stopAlarm == null && !client.isClosed())) {
             stopWithin(options.stopTimeout());
         }
+    }
+
+    /** Starts no further run. The future completes at the stop timeout at the latest, but the run is not interrupted. */
+    public CompletableFuture<Void> drain() {
+        if (mode == Mode.SERVING) {
+            mode = Mode.STOPPING;
+            advance();
+        }
+        return Drains.within(options.stopTimeout(), stopped.subscribe());
     }
 
     /** Begins to stop, or replaces the timeout of a stop that has begun. */
@@ -456,7 +466,9 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     public void stopWithDefault(Duration timeout) {
-        if (!options.hasStopTimeout()) {
+        if (options.hasStopTimeout()) {
+            beginStop();
+        } else {
             stopWithin(timeout);
         }
     }

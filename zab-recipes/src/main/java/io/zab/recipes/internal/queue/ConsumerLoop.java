@@ -6,6 +6,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.client.Claim;
+import io.zab.recipes.internal.client.Drains;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
@@ -272,10 +273,24 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     // ---- Stopping
 
-    private void beginStop() {
+    void beginStop() {
+        if (stopAlarm == null) {
+            scheduleInterrupt(options.closeTimeout());
+        }
+        stopTaking();
+    }
+
+    /** Takes no further message. The future completes at the close timeout at the latest, but no handler is interrupted. */
+    CompletableFuture<Void> drain() {
+        ZabFuture<Void> future = new ZabFuture<>(client.host().stageExecutor());
+        stopFutures.add(future);
+        stopTaking();
+        return Drains.within(options.closeTimeout(), future);
+    }
+
+    private void stopTaking() {
         if (!stopping) {
             stopping = true;
-            scheduleInterrupt(options.closeTimeout());
             Outbox.Waiter allWithdrawn = confirmation();
             List<Take> waiting = List.copyOf(takes);
             takes.clear();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The consumers of one node that have not finished stopping. All methods run under the client's monitor. */
 public final class Consumers implements StateListener {
@@ -30,13 +31,21 @@ public final class Consumers implements StateListener {
     }
 
     public void stopWithDefault(Scope scope, Duration timeout) {
-        covered(scope).stream()
-                .filter(consumer -> !consumer.options.hasCloseTimeout())
-                .forEach(consumer -> consumer.stopWithin(timeout));
+        for (ConsumerLoop<?> consumer : covered(scope)) {
+            if (consumer.options.hasCloseTimeout()) {
+                consumer.beginStop();
+            } else {
+                consumer.stopWithin(timeout);
+            }
+        }
     }
 
     public void stopWithin(Scope scope, Duration timeout) {
         covered(scope).forEach(consumer -> consumer.stopWithin(timeout));
+    }
+
+    public List<CompletableFuture<Void>> drain() {
+        return covered(Scope.NODE).stream().map(ConsumerLoop::drain).toList();
     }
 
     void add(ConsumerLoop<?> consumer) {

@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.Arrays;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanExpressionContext;
@@ -35,6 +36,11 @@ final class BeanMethod {
         this.beanType = beanType;
         this.declared = declared;
         require(beans.isSingleton(beanName), "The bean is not a singleton. Move the method to one");
+        require(
+                Arrays.stream(declared.getParameterTypes())
+                        .noneMatch(type -> type.getName().equals("kotlin.coroutines.Continuation")),
+                "The method is a Kotlin suspend function, so it could return before its work is done."
+                        + " Remove suspend, and call runBlocking in its body");
         require(!Modifier.isStatic(declared.getModifiers()), "The method is static. Make it an instance method");
         require(
                 declared.getReturnType() == void.class,

@@ -2,6 +2,7 @@ package io.zab.spring.internal.method;
 
 import static io.zab.spring.internal.method.BeanMethod.require;
 
+import io.micrometer.common.KeyValues;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -51,8 +52,9 @@ final class ListenerMethods {
                 method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults()), name);
         WorkQueue<Object> queue =
                 recipes.queue(local, codec(method, method.resolve(annotation.codec()), payload), bounds);
+        KeyValues tags = KeyValues.of("queue", recipes.fullName(local));
         MessageHandler<Object> handler = delivery ->
-                calls.call("zab.listener.execution", name, method, takesDelivery ? delivery : delivery.value());
+                calls.call("zab.listener.execution", name, tags, method, takesDelivery ? delivery : delivery.value());
         return new Binding(name, () -> new Binding.Consuming(queue.consume(concurrency, options, handler)));
     }
 

@@ -1,7 +1,9 @@
 package io.zab.spring.internal.method;
 
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import io.zab.embedded.internal.Key;
 import io.zab.recipes.Limits;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.queue.ConsumerOptions;
@@ -12,8 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -25,14 +25,11 @@ import org.springframework.util.ReflectionUtils;
 
 /** Applies the application's shutdown timeout, threads, decorators and observations to the annotated methods. */
 final class MethodCalls {
-    private static final Logger LOG = LoggerFactory.getLogger(MethodCalls.class);
-
     private final Duration shutdownTimeout;
     private final boolean virtual;
     private final @Nullable ClassLoader loader;
     private final ObservationRegistry observations;
     private final List<TaskDecorator> decorators;
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     MethodCalls(ApplicationContext context) {
         shutdownTimeout = shutdownTimeout(context.getEnvironment());
@@ -42,9 +39,18 @@ final class MethodCalls {
         observations = context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
         ObjectProvider<TaskDecorator> beans = context.getBeanProvider(TaskDecorator.class);
         // Spring Boot 3 gives its scheduler only a unique decorator, and Spring Boot 4 all of them.
-        decorators = SpringBootVersion.getVersion().startsWith("3.")
-                ? Stream.ofNullable(beans.getIfUnique()).toList()
-                : beans.orderedStream().toList();
+        Stream<TaskDecorator> found = SpringBootVersion.getVersion().startsWith("3.")
+                ? Stream.ofNullable(beans.getIfUnique())
+                : beans.orderedStream();
+        boolean required = flag(context, Key.TASKS_REQUIRE_DECORATORS, false);
+        decorators =
+                found.map(each -> required ? each : new OptionalDecorator(each)).toList();
+    }
+
+    static boolean flag(ApplicationContext context, Key key, boolean unset) {
+        return Binder.get(context.getEnvironment())
+                .bind(key.toString(), Boolean.class)
+                .orElseGet(() -> unset);
     }
 
     static Duration shutdownTimeout(Environment environment) {
@@ -79,14 +85,14 @@ final class MethodCalls {
     }
 
     /** Calls the method, and throws what it throws even if a decorator catches that. */
-    void call(String observation, String name, BeanMethod method, Object argument) throws Exception {
+    void call(String observation, String name, KeyValues tags, BeanMethod method, Object argument) throws Exception {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         AtomicBoolean returned = new AtomicBoolean();
         Runnable call = () -> {
             try {
                 Observation.createNotStarted(observation, observations)
                         .contextualName(name)
-                        .lowCardinalityKeyValues(method.tags().and("name", name))
+                        .lowCardinalityKeyValues(method.tags().and(tags).and("name", name))
                         .observeChecked(() -> method.invoke(argument));
                 returned.set(true);
             } catch (Exception | Error e) {
@@ -95,16 +101,10 @@ final class MethodCalls {
             }
         };
         try {
-            try {
-                decorate(call).run();
-            } catch (NullPointerException e) {
-                if (returned.get() || failure.get() != null) {
-                    throw e;
-                }
-                // A decorator has captured a context that this thread lacks, and fails only when it restores it.
-                warnOnce(decorators, e);
-                call.run();
+            for (TaskDecorator decorator : decorators) {
+                call = decorator.decorate(call);
             }
+            call.run();
         } catch (RuntimeException e) {
             if (returned.get() || failure.get() == null) {
                 throw e;
@@ -117,25 +117,6 @@ final class MethodCalls {
                             ? thrown
                             : new IllegalStateException("A TaskDecorator did not run " + method.name()
                                     + ". Make it run the task on the calling thread"));
-        }
-    }
-
-    private Runnable decorate(Runnable call) {
-        Runnable task = call;
-        for (TaskDecorator decorator : decorators) {
-            try {
-                task = decorator.decorate(task);
-            } catch (RuntimeException e) {
-                // A decorator that was written for web requests must not turn every message into a dead letter.
-                warnOnce(decorator, e);
-            }
-        }
-        return task;
-    }
-
-    private void warnOnce(Object skipped, RuntimeException cause) {
-        if (!warned.getAndSet(true)) {
-            LOG.warn("Jobs and listeners run without the TaskDecorator {} whenever it throws", skipped, cause);
         }
     }
 }

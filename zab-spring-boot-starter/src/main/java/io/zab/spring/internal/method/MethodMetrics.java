@@ -35,6 +35,8 @@ public final class MethodMetrics implements MeterBinder, StartObserver, AutoClos
         for (Binding.Running each : started) {
             if (each instanceof Binding.Consuming listener) {
                 consumers.add(listener.consumer());
+                recipes.forEach(
+                        metrics -> metrics.publishDepth(listener.consumer().queueName()));
             } else if (each instanceof Binding.Scheduled job) {
                 recipes.forEach(metrics -> metrics.publishLastSuccess(job.name()));
             }

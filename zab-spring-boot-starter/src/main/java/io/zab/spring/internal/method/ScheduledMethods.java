@@ -2,6 +2,7 @@ package io.zab.spring.internal.method;
 
 import static io.zab.spring.internal.method.BeanMethod.require;
 
+import io.micrometer.common.KeyValues;
 import io.zab.embedded.Cron;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.job.Job;
@@ -11,15 +12,20 @@ import io.zab.recipes.job.Schedule;
 import io.zab.spring.ZabScheduled;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Makes jobs of {@link ZabScheduled} methods. */
 final class ScheduledMethods {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledMethods.class);
+
     private ScheduledMethods() {}
 
     /** Returns null if the job is disabled. The position among the method's annotations counts from 1. */
@@ -55,13 +61,30 @@ final class ScheduledMethods {
             schedule = Cron.of(cron, zone(zone));
         } else if (!rate.isEmpty()) {
             schedule = withDuration("fixedRate", rate, Schedule::every);
+            if (!initialDelay.isEmpty() || !options.initialDelay().isZero()) {
+                warnOfLateFirstRun(name, rate, schedule, options.initialDelay());
+            }
         } else {
             schedule = withDuration("fixedDelay", delay, Schedule::fixedDelay);
         }
         Job job = zab.job(name, schedule, calls.complete(options, name));
         return new Binding(
                 name,
-                () -> new Binding.Scheduled(name, job.run(run -> calls.call("zab.job.execution", name, method, run))));
+                () -> new Binding.Scheduled(
+                        name, job.run(run -> calls.call("zab.job.execution", name, KeyValues.empty(), method, run))));
+    }
+
+    /** Spring's own annotation counts the periods from the end of the initial delay. */
+    private static void warnOfLateFirstRun(String name, String rate, Schedule schedule, Duration initialDelay) {
+        Duration period = DurationStyle.detectAndParse(rate);
+        if (period.toMinutes() > 0 && period.compareTo(initialDelay) > 0) {
+            LOG.warn(
+                    "The end of its initialDelay does not start a run of the job \"{}\". With fixedRate, it runs at"
+                            + " multiples of {} in UTC, next at {}. For a first run after the delay, use fixedDelay",
+                    name,
+                    rate,
+                    schedule.next(Instant.now()).orElseThrow());
+        }
     }
 
     private static <T> T withDuration(String attribute, String text, Function<Duration, T> use) {
