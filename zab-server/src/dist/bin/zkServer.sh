@@ -5,7 +5,8 @@ usage() {
   cat >&2 <<END
 Usage: zkServer.sh [--config DIR] start|start-foreground|stop|restart|status|version|print-cmd [ZOO_CFG] [OPTION...]
 
-The options are those of "zab zookeeper serve", such as --import FILE.
+The options are those of "zab zookeeper serve", such as --import FILE. A logback.xml in the configuration directory
+replaces the default logs.
 
 Variables, also from zookeeper-env.sh and java.env in the configuration directory:
   ZOOCFGDIR, ZOOCFG          The directory and name of the configuration. Default: conf, zoo.cfg
@@ -59,11 +60,18 @@ java_options() {
     options+=${JMXHOSTNAME:+ -Djava.rmi.server.hostname=$JMXHOSTNAME}
   fi
   options+=${ZOO_DATADIR_AUTOCREATE_DISABLE:+ -Dzookeeper.datadir.autocreate=false}
+  if [[ -f $logback ]]; then
+    # The options are split at spaces, which a URL can escape.
+    local url=${logback//\%/%25}
+    url=${url//\#/%23}
+    options+=" -Dlogback.configurationFile=file:${url// /%20}"
+  fi
+  # shellcheck disable=SC2016 # Logback expands the variables.
+  options+=' -Dzookeeper.log.dir=${ZOO_LOG_DIR} -Dzookeeper.log.file=${ZOO_LOG_NAME}.log'
   printf %s "$options $SERVER_JVMFLAGS $JVMFLAGS $ZAB_JAVA_OPTS"
 }
 
 start() {
-  export ZOO_LOG_DIR=${ZOO_LOG_DIR:-$home/logs} ZOO_LOG_NAME=zookeeper-${USER:-$UID}-server-$HOSTNAME
   local pid log=$ZOO_LOG_DIR/$ZOO_LOG_NAME.out deadline=$((SECONDS + 60))
   ZAB_JAVA_OPTS="-Dlogback.configurationFile=logback-files.xml $ZAB_JAVA_OPTS"
   printf 'Starting zookeeper ... '
@@ -72,7 +80,8 @@ start() {
   pid_file=${ZOOPIDFILE:-$data/zookeeper_server.pid}
   if [[ -n $ZOO_DATADIR_AUTOCREATE_DISABLE && ! -d $data ]]; then fail "FAILED TO START: create dataDir $data first"; fi
   if [[ -f $log ]]; then mv -f "$log" "$log.1"; fi
-  { mkdir -p "$ZOO_LOG_DIR" && : >"$log" && : >>"${log%.out}.log" && : >>"$ZOO_LOG_DIR/zookeeper_audit.log"; } ||
+  { mkdir -p "$ZOO_LOG_DIR" && : >"$log" &&
+    { [[ -f $logback ]] || : >>"${log%.out}.log" 3>>"$ZOO_LOG_DIR/zookeeper_audit.log"; }; } ||
     fail "FAILED TO START: set ZOO_LOG_DIR to a writable directory"
   { mkdir -p "$(dirname "$pid_file")" && : >"$pid_file"; } || fail "FAILED TO WRITE PID"
   (trap '' HUP && exec "${server[@]}" --json) >>"$log" 2>&1 </dev/null &
@@ -147,15 +156,17 @@ config=${2:-${ZOOCFG:-zoo.cfg}}
 echo "Using config: $config" >&2
 [[ -f $config && -r $config ]] || fail "Cannot read $config. Create it, or set ZOOCFGDIR to its directory." >&2
 [[ $1 == start-foreground || $1 == print-cmd ]] || read_config "$1"
+export ZOO_LOG_DIR=${ZOO_LOG_DIR:-$home/logs} ZOO_LOG_NAME=zookeeper-${USER:-$UID}-server-$HOSTNAME
+logback=$ZOOCFGDIR/logback.xml
 ZAB_JAVA_OPTS=$(java_options)
 export ZAB_JAVA_OPTS
 server=("$home/bin/zab" zookeeper serve "$config" --env "${@:3}")
-[[ " ${*:3}" == *" --log"[\ =]* ]] || server+=(--log info)
+[[ -f $logback || " ${*:3}" == *" --log"[\ =]* ]] || server+=(--log info)
 
 case $1 in
   start) start ;;
   start-foreground) exec "${server[@]}" ;;
-  print-cmd) printf '%q ' env "ZAB_JAVA_OPTS=$ZAB_JAVA_OPTS" "${server[@]}" && echo ;;
+  print-cmd) printf '%q ' env "ZOO_LOG_DIR=$ZOO_LOG_DIR" "ZOO_LOG_NAME=$ZOO_LOG_NAME" "ZAB_JAVA_OPTS=$ZAB_JAVA_OPTS" "${server[@]}" && echo ;;
   stop) stop ;;
   restart) stop && start ;;
   status) status ;;

@@ -209,7 +209,8 @@ public final class ZkServerBuilder {
 
     /**
      * Adds strings and numbers to the output of {@code conf}, by their names in zoo.cfg. With the node's directory as
-     * {@code dataDir}, {@code dirs} reports its size.
+     * {@code dataDir}, {@code dirs} reports its size. With the string "false" as {@code standaloneEnabled}, a single
+     * voter reports the mode "leader".
      */
     public ZkServerBuilder reportedSettings(Map<String, ?> settings) {
         reportedSettings = new TreeMap<>(Map.copyOf(settings));

@@ -14,9 +14,9 @@ final class ClientSecurity {
     final List<String> superUsers = new ArrayList<>();
     final List<String> requiredSchemes;
     final boolean skipAcls;
+    final boolean audit;
 
     private final boolean allowFailedSasl;
-    private final boolean audit;
     private final String nameRules;
     private final boolean removeHost;
     private final boolean removeRealm;
@@ -77,6 +77,9 @@ final class ClientSecurity {
     }
 
     void applyTo(ZkServerBuilder server) {
+        if (audit) {
+            AuditBridge.install();
+        }
         server.skipAcls(skipAcls).allowFailedSasl(allowFailedSasl).auditLog(audit);
         ZooConfig.apply("superUser", () -> server.superUsers(superUsers));
         ZooConfig.apply("enforce.auth.schemes", () -> server.requireLogin(requiredSchemes));

@@ -79,12 +79,15 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         return Duration.ofMillis(Math.max(0, Math.min(TIMEOUT_MILLIS_MAX, ticks * tickMillis)));
     }
 
-    Map<String, Object> reported(Path nodeDir) {
+    Map<String, Object> reported(Path nodeDir, boolean standalone) {
         Map<String, Object> values =
                 new HashMap<>(Map.of("tickTime", tickMillis, "syncLimit", syncLimit, "initLimit", initLimit));
         values.values().removeIf(value -> value.equals(0L));
         values.put("dataDir", nodeDir.toAbsolutePath().toString());
         values.put("dataLogDir", nodeDir.toAbsolutePath().resolve("log").toString());
+        if (!standalone) {
+            values.put("standaloneEnabled", "false");
+        }
         return values;
     }
 }

@@ -98,6 +98,13 @@ public final class ZooConfig {
         words = words(settings.nonEmpty("4lw.commands.whitelist"), warnings);
         security = new ClientSecurity(settings, warnings);
 
+        // Logback reads these.
+        var unused = settings.matching("log\\.(dir|file)");
+        Path logback = configDir.resolve("logback.xml");
+        if (security.audit && Files.exists(logback) && System.getProperty("logback.configurationFile") == null) {
+            warnings.add("the audit log ignores " + logback
+                    + ". Name it in -Dlogback.configurationFile, or put it into ZOOCFGDIR of zkServer.sh");
+        }
         List<String> ignored = UnusedSettings.check(settings, warnings);
         if (!ignored.isEmpty()) {
             warnings.add("ignoring settings that have no effect in zab: " + String.join(", ", ignored));
@@ -227,7 +234,7 @@ public final class ZooConfig {
                 .reapInterval(reapInterval)
                 .failOverWithinSessions(true)
                 .requestBytesMax(limits.requestBytes())
-                .reportedSettings(limits.reported(nodeDir()))
+                .reportedSettings(limits.reported(nodeDir(), ensemble.standalone()))
                 .connectionsPerAddressMax(connectionsPerAddress)
                 .connectionsPerPortMax(connectionsPerPort)
                 .fourLetterWords(words);

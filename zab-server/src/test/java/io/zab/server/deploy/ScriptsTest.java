@@ -155,6 +155,40 @@ class ScriptsTest {
     }
 
     @Test
+    void singleVoterPassesTheProbesOfCharts() throws Exception {
+        List<Integer> ports = FreePorts.ports(2);
+        writeZooCfg("standaloneEnabled=false\nserver.1=127.0.0.1:" + ports.get(0) + ":1\nclientPort=" + ports.get(1));
+        String client = "zkCli.sh -server 127.0.0.1:" + ports.get(1);
+        try {
+            zab.sh(0, "mkdir 'the data' && echo 1 >'the data/myid' && zkServer.sh start");
+
+            assertThat(zab.sh(0, "until zkServer.sh status; do :; done")).endsWith("Mode: leader\n");
+            assertThat(zab.sh(0, client + " ls /")).contains("[zookeeper]");
+            assertThat(zab.sh(1, client + " get '/a b'")).contains("Node does not exist: /a b");
+        } finally {
+            zab.sh(0, "zkServer.sh stop");
+        }
+    }
+
+    @Test
+    void zkServerWritesTheAuditFileOfZookeepersLogbackXml() throws Exception {
+        writeZooCfg("audit.enable=true");
+        Files.writeString(zab.home.resolve("conf/logback.xml"), """
+                <configuration>
+                  <appender name="FILE" class="ch.qos.logback.core.FileAppender">
+                    <file>${zookeeper.log.dir}/trail</file>
+                    <encoder><pattern>%m%n</pattern></encoder>
+                  </appender>
+                  <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" level="INFO"><appender-ref ref="FILE"/></logger>
+                  <root level="WARN"/>
+                </configuration>
+                """);
+        zab.sh(0, "zkServer.sh start; zkServer.sh stop");
+
+        assertThat(zab.home.resolve("logs/trail")).content().containsOnlyOnce("serverStart");
+    }
+
+    @Test
     void zkServerPassesOptionsOn() throws Exception {
         writeZooCfg("");
         fakeJava("17");

@@ -7,8 +7,11 @@ import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.zookeeper.ZkTreeReader;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine;
 
 /** The {@code zookeeper export-back} command. */
@@ -20,7 +23,10 @@ public final class ExportBackCommand extends Command {
     /** ZooKeeper refuses a client that has seen a later zxid, so it starts 1,000 of zab's elections after the source. */
     private static final long ZXID_MARGIN = Zxid.of(1_000, 0).value();
 
-    private static final int DEFAULT_MAX_BUFFER = 0xfffff;
+    /** ZooKeeper's default jute.maxbuffer is one byte less. */
+    private static final long MIB = 1 << 20;
+    /** Covers the header and the stat of a request or reply. */
+    private static final int HEADER_BYTES = 1024;
 
     @CommandLine.Option(
             names = "--from",
@@ -77,11 +83,6 @@ public final class ExportBackCommand extends Command {
     }
 
     private void print(ZkTreeReader tree, SnapshotWriter snapshot) {
-        if (snapshot.dataBytesMax > DEFAULT_MAX_BUFFER) {
-            terminal.err()
-                    .println("Warning: A node has " + snapshot.dataBytesMax
-                            + " bytes. Give ZooKeeper a higher jute.maxbuffer.");
-        }
         String zxid = Zxids.format(tree.lastZxid());
         if (json) {
             terminal.out()
@@ -98,9 +99,26 @@ public final class ExportBackCommand extends Command {
             terminal.out().println("exported " + snapshot.nodes + " nodes to " + out + "; the last zxid is " + zxid);
             terminal.out().println("skipped ephemeral nodes: " + tree.ephemeralNodes());
         }
-        (json ? terminal.err() : terminal.out())
-                .println(
-                        "A node may lack the last writes, so use the export with the highest last zxid. Give every ZooKeeper"
-                                + " server a copy of that one, owned by its user, with its myid and an empty dataLogDir.");
+        printSteps(json ? terminal.err() : terminal.out(), snapshot.recordBytesMax, tree.lastZxid() + ZXID_MARGIN);
+    }
+
+    private static void printSteps(PrintStream text, long recordBytes, long firstZxid) {
+        List<String> steps = new ArrayList<>();
+        steps.add(
+                "Move version-2 out of dataDir and dataLogDir. If ZooKeeper cannot read the export, it falls back to any old tree there.");
+        steps.add("Copy the export's version-2 into dataDir, owned by ZooKeeper's user. Keep myid.");
+        long wholeMib = (recordBytes + HEADER_BYTES) / MIB;
+        if (wholeMib > 0) {
+            steps.add(
+                    "A node has " + recordBytes + " bytes, so add -Djute.maxbuffer=" + (wholeMib + 1) * MIB
+                            + " or more to SERVER_JVMFLAGS, and to the Java clients that read it. ZooKeeper ignores that key in zoo.cfg.");
+        }
+        steps.add("Start ZooKeeper. Before you start the clients, check that srvr shows a Zxid of at least "
+                + Zxids.format(firstZxid) + ".");
+        text.println(
+                "A node may lack the last writes, so use the export with the highest last zxid. On every ZooKeeper server:");
+        for (int i = 0; i < steps.size(); i++) {
+            text.println((i + 1) + ". " + steps.get(i));
+        }
     }
 }

@@ -29,7 +29,8 @@ final class SnapshotWriter {
     private final Map<List<Permission>, Long> aclNumbers = new LinkedHashMap<>();
     long nodes;
     long ttlNodes;
-    int dataBytesMax;
+    /** The size of the largest node with its path, or of the largest ACL. */
+    long recordBytesMax;
 
     SnapshotWriter(ZkTreeReader tree) throws IOException {
         this.tree = tree;
@@ -38,8 +39,18 @@ final class SnapshotWriter {
             nodes++;
             ttlNodes += node.ttlMillis() > 0 ? 1 : 0;
             byte[] data = node.data();
-            dataBytesMax = Math.max(dataBytesMax, data == null ? 0 : data.length);
+            recordBytesMax = Math.max(recordBytesMax, bytes(node.path()) + (data == null ? 0 : data.length));
         });
+        for (List<Permission> acl : aclNumbers.keySet()) {
+            long size = acl.stream()
+                    .mapToLong(entry -> Integer.BYTES + bytes(entry.scheme()) + bytes(entry.id()))
+                    .sum();
+            recordBytesMax = Math.max(recordBytesMax, size);
+        }
+    }
+
+    private static long bytes(String text) {
+        return (long) Integer.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     void writeTo(OutputStream file) throws IOException {

@@ -137,6 +137,12 @@ class ExportBackTest {
         }
     }
 
+    @Test
+    void printsTheFlagForALargeNodeAndTheStepsThatHideTheOldTree() throws Exception {
+        assertThat(export(ExitStatus.DONE, backup, directory.resolve("data")).out())
+                .contains("-Djute.maxbuffer=2097152", "SERVER_JVMFLAGS", "Move version-2 out of");
+    }
+
     /** The third server starts empty, and gets the tree from the leader. */
     @Test
     @Tag("long")

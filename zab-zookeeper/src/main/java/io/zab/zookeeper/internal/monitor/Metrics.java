@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The fields of {@code mntr}, without their prefix. Times are in milliseconds. */
 final class Metrics implements MetricsListener {
     private final ZabNode node;
+    private final boolean standaloneEnabled;
     private final long startedAt = System.nanoTime();
     private final Durations fsyncs = new Durations();
     private final Durations snapshots = new Durations();
@@ -30,8 +31,9 @@ final class Metrics implements MetricsListener {
     private long elections;
     private volatile long leadingSince = startedAt;
 
-    Metrics(ZabNode node) {
+    Metrics(ZabNode node, boolean standaloneEnabled) {
         this.node = node;
+        this.standaloneEnabled = standaloneEnabled;
     }
 
     void onLeading() {
@@ -64,7 +66,9 @@ final class Metrics implements MetricsListener {
         if (!voters.contains(status.id())) {
             return "observer";
         }
-        return voters.size() == 1 ? "standalone" : status.role() == Role.LEADING ? "leader" : "follower";
+        return standaloneEnabled && voters.size() == 1
+                ? "standalone"
+                : status.role() == Role.LEADING ? "leader" : "follower";
     }
 
     String phase() {

@@ -75,7 +75,7 @@ public final class Reports {
         this.settings = settings;
         this.reportedSettings = reportedSettings;
         this.address = address;
-        this.metrics = new Metrics(node);
+        this.metrics = new Metrics(node, !"false".equals(reportedSettings.get("standaloneEnabled")));
         Object directory = reportedSettings.get("dataDir");
         this.sizes = directory == null ? null : new DirectorySizes(directory.toString());
         node.addMetricsListener(metrics);
