@@ -20,23 +20,26 @@ public final class CoordinationOptions {
     private final @Nullable Executor executor;
     private final Clock clock;
     private final Application service;
+    private final String defaultApplication;
 
     private CoordinationOptions(
             @Nullable Duration lease,
             boolean releaseOnDisconnect,
             @Nullable Executor executor,
             Clock clock,
-            Application service) {
+            Application service,
+            String defaultApplication) {
         this.lease = lease;
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.executor = executor;
         this.clock = clock;
         this.service = service;
+        this.defaultApplication = defaultApplication;
     }
 
     /** Returns the defaults: a lease of three follower timeouts, no fast release, and callback threads of its own. */
     public static CoordinationOptions defaults() {
-        return new CoordinationOptions(null, false, null, Clock.systemUTC(), Application.UNNAMED);
+        return new CoordinationOptions(null, false, null, Clock.systemUTC(), Application.UNNAMED, "");
     }
 
     /**
@@ -49,7 +52,7 @@ public final class CoordinationOptions {
         if (lease.isNegative() || lease.isZero() || lease.compareTo(LEASE_MAX) > 0) {
             throw new IllegalArgumentException("The lease is " + lease + ". Use a positive duration of at most a day");
         }
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service);
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, defaultApplication);
     }
 
     /** Returns the lease, if one was set. */
@@ -69,7 +72,7 @@ public final class CoordinationOptions {
      * leader cannot tell its end from a broken connection.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
-        return new CoordinationOptions(lease, enabled, executor, clock, service);
+        return new CoordinationOptions(lease, enabled, executor, clock, service, defaultApplication);
     }
 
     /** Returns whether fast release is enabled. */
@@ -85,7 +88,12 @@ public final class CoordinationOptions {
      */
     public CoordinationOptions executor(Executor executor) {
         return new CoordinationOptions(
-                lease, releaseOnDisconnect, Objects.requireNonNull(executor, "executor"), clock, service);
+                lease,
+                releaseOnDisconnect,
+                Objects.requireNonNull(executor, "executor"),
+                clock,
+                service,
+                defaultApplication);
     }
 
     /** Returns the executor, if one was set. */
@@ -96,7 +104,12 @@ public final class CoordinationOptions {
     /** Sets this node's wall clock, for example in a test. Only jobs use it. The default is the system's clock. */
     public CoordinationOptions clock(Clock clock) {
         return new CoordinationOptions(
-                lease, releaseOnDisconnect, executor, Objects.requireNonNull(clock, "clock"), service);
+                lease,
+                releaseOnDisconnect,
+                executor,
+                Objects.requireNonNull(clock, "clock"),
+                service,
+                defaultApplication);
     }
 
     /** Returns the wall clock. */
@@ -116,7 +129,7 @@ public final class CoordinationOptions {
      * @throws IllegalArgumentException unless it has at most 64 ASCII letters, digits, dots, hyphens and underscores
      */
     public CoordinationOptions namespace(String namespace) {
-        return with(new Application(application(), formerApplication(), new Namespace(namespace).name()));
+        return with(new Application(service.name(), formerApplication(), new Namespace(namespace).name()));
     }
 
     /** Returns the namespace, or an empty string. */
@@ -138,7 +151,22 @@ public final class CoordinationOptions {
 
     /** Returns the application's name, or an empty string. */
     public String application() {
-        return service.name();
+        return service.isNamed() ? service.name() : defaultApplication;
+    }
+
+    /**
+     * Sets a name that a framework has derived, for use if {@link #application(String)} sets none. Such a name may change
+     * with any deploy, so another application can take its jobs over while no instance with it has a session.
+     *
+     * @throws IllegalArgumentException if the name is longer than {@link Limits#NAME_BYTES}
+     */
+    public CoordinationOptions defaultApplication(String name) {
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, checked(name));
+    }
+
+    /** Returns whether the application's name comes from {@link #defaultApplication(String)}. */
+    public boolean usesDefaultApplication() {
+        return !service.isNamed() && !defaultApplication.isEmpty();
     }
 
     /**
@@ -148,7 +176,7 @@ public final class CoordinationOptions {
      * @throws IllegalArgumentException if the name is longer than {@link Limits#NAME_BYTES}
      */
     public CoordinationOptions formerApplication(String name) {
-        return with(new Application(application(), checked(name), namespace()));
+        return with(new Application(service.name(), checked(name), namespace()));
     }
 
     /** Returns the application's former name, or an empty string. */
@@ -157,7 +185,7 @@ public final class CoordinationOptions {
     }
 
     private CoordinationOptions with(Application changed) {
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, changed);
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, changed, defaultApplication);
     }
 
     private static String checked(String name) {

@@ -19,6 +19,7 @@ import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.transport.Waiting;
 import java.io.DataInput;
@@ -103,6 +104,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
         this.engine = new Engine(this);
         this.client = engine.client();
         client.setApplication(new Application(options.application(), options.formerApplication(), options.namespace()));
+        client.setOrigin(new Origin(!options.usesDefaultApplication()));
     }
 
     public Engine engine() {
@@ -198,6 +200,11 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     @Override
     public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
         return host().propose(record, ReplicatedState.versionOf(record), NEVER, lane);
+    }
+
+    @Override
+    public boolean allowsBlocking() {
+        return true;
     }
 
     @Override

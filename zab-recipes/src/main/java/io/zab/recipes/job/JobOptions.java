@@ -21,6 +21,7 @@ public final class JobOptions {
     private final @Nullable Duration maxRunTime;
     private final Duration initialDelay;
     private final @Nullable ThreadFactory threadFactory;
+    private final boolean replaceRunner;
 
     private JobOptions(
             int catchUp,
@@ -29,7 +30,8 @@ public final class JobOptions {
             @Nullable Duration stopTimeout,
             @Nullable Duration maxRunTime,
             Duration initialDelay,
-            @Nullable ThreadFactory threadFactory) {
+            @Nullable ThreadFactory threadFactory,
+            boolean replaceRunner) {
         this.catchUp = catchUp;
         this.startWithin = startWithin;
         this.retriesAfterCrash = retriesAfterCrash;
@@ -37,6 +39,7 @@ public final class JobOptions {
         this.maxRunTime = maxRunTime;
         this.initialDelay = initialDelay;
         this.threadFactory = threadFactory;
+        this.replaceRunner = replaceRunner;
     }
 
     /**
@@ -44,7 +47,7 @@ public final class JobOptions {
      * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, null, null, Duration.ZERO, null);
+        return new JobOptions(1, null, 0, null, null, Duration.ZERO, null, true);
     }
 
     /**
@@ -61,7 +64,8 @@ public final class JobOptions {
                 stopTimeout,
                 maxRunTime,
                 initialDelay,
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns the most overdue occurrences that run. */
@@ -83,7 +87,8 @@ public final class JobOptions {
                 stopTimeout,
                 maxRunTime,
                 initialDelay,
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns how late an occurrence may start; empty if there is no limit. */
@@ -105,7 +110,8 @@ public final class JobOptions {
                 stopTimeout,
                 maxRunTime,
                 initialDelay,
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns how often an interrupted run is repeated. */
@@ -122,7 +128,8 @@ public final class JobOptions {
                 checked("stopTimeout", timeout, 0),
                 maxRunTime,
                 initialDelay,
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns the stop timeout. */
@@ -150,7 +157,8 @@ public final class JobOptions {
                 stopTimeout,
                 checked("maxRunTime", time, 1),
                 initialDelay,
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns how long a run may last; empty if there is no limit. */
@@ -172,7 +180,8 @@ public final class JobOptions {
                 stopTimeout,
                 maxRunTime,
                 checked("initialDelay", delay, 0),
-                threadFactory);
+                threadFactory,
+                replaceRunner);
     }
 
     /** Returns the initial delay. */
@@ -183,12 +192,27 @@ public final class JobOptions {
     /** Sets the source of each run's thread, such as virtual threads. It must not block. zab names the thread. */
     public JobOptions threadFactory(ThreadFactory factory) {
         Objects.requireNonNull(factory, "factory");
-        return new JobOptions(catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, initialDelay, factory);
+        return new JobOptions(
+                catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, initialDelay, factory, replaceRunner);
     }
 
     /** Returns the thread factory; empty if each run gets a platform thread. */
     public Optional<ThreadFactory> threadFactory() {
         return Optional.ofNullable(threadFactory);
+    }
+
+    /**
+     * Sets what {@link Job#run} does if this node already runs the job with another schedule or class of task. By default
+     * the new runner replaces the older one. With false, {@code run} throws.
+     */
+    public JobOptions replaceRunner(boolean replace) {
+        return new JobOptions(
+                catchUp, startWithin, retriesAfterCrash, stopTimeout, maxRunTime, initialDelay, threadFactory, replace);
+    }
+
+    /** Returns whether a new runner replaces a different one on this node. */
+    public boolean replaceRunner() {
+        return replaceRunner;
     }
 
     private static int checked(String option, int value, int min) {

@@ -1,6 +1,7 @@
 package io.zab.recipes.queue;
 
 import io.zab.recipes.Limits;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bounds of a queue. Immutable: each setter returns a changed copy.
@@ -14,19 +15,26 @@ public final class QueueOptions {
 
     private final int maxMessages;
     private final long maxBytes;
-    private final int maxAttempts;
+    private final @Nullable Integer maxAttempts;
     private final int maxKeys;
+    private final @Nullable Boolean countCrashes;
 
-    private QueueOptions(int maxMessages, long maxBytes, int maxAttempts, int maxKeys) {
+    private QueueOptions(
+            int maxMessages,
+            long maxBytes,
+            @Nullable Integer maxAttempts,
+            int maxKeys,
+            @Nullable Boolean countCrashes) {
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
         this.maxAttempts = maxAttempts;
         this.maxKeys = maxKeys;
+        this.countCrashes = countCrashes;
     }
 
     /** Returns the defaults: 100,000 messages, 64 MiB, 10 attempts and 100,000 offer keys. */
     public static QueueOptions defaults() {
-        return new QueueOptions(100_000, 64L << 20, 10, 100_000);
+        return new QueueOptions(100_000, 64L << 20, null, 100_000, null);
     }
 
     /**
@@ -45,7 +53,7 @@ public final class QueueOptions {
     /** Sets the most messages that the queue holds; at least 1. */
     public QueueOptions maxMessages(int messages) {
         requirePositive("maxMessages", messages);
-        return new QueueOptions(messages, maxBytes, maxAttempts, maxKeys);
+        return new QueueOptions(messages, maxBytes, maxAttempts, maxKeys, countCrashes);
     }
 
     /** Returns the most messages that the queue holds. */
@@ -58,7 +66,7 @@ public final class QueueOptions {
      */
     public QueueOptions maxBytes(long bytes) {
         requirePositive("maxBytes", bytes);
-        return new QueueOptions(maxMessages, bytes, maxAttempts, maxKeys);
+        return new QueueOptions(maxMessages, bytes, maxAttempts, maxKeys, countCrashes);
     }
 
     /** Returns the most bytes of encoded messages that the queue holds. */
@@ -67,23 +75,37 @@ public final class QueueOptions {
     }
 
     /**
-     * Sets how many failed attempts make a message a dead letter; at least 1. {@linkplain WorkQueue Crashes} are counted
-     * apart: it takes this many of them, and at least three.
+     * Sets how often the application may see a message before it becomes a dead letter; at least 1. That includes
+     * deliveries that end in a crash, unless {@link #countCrashes(boolean)} is false.
      */
     public QueueOptions maxAttempts(int attempts) {
         requirePositive("maxAttempts", attempts);
-        return new QueueOptions(maxMessages, maxBytes, attempts, maxKeys);
+        return new QueueOptions(maxMessages, maxBytes, attempts, maxKeys, countCrashes);
     }
 
-    /** Returns how many failed attempts make a message a dead letter. */
+    /** Returns how many attempts make a message a dead letter. */
     public int maxAttempts() {
-        return maxAttempts;
+        return maxAttempts == null ? 10 : maxAttempts;
+    }
+
+    /**
+     * Sets whether a {@linkplain WorkQueue crash} uses up an attempt. By default it does if {@link #maxAttempts(int)} was
+     * called. Each delivery then costs one more commit. Otherwise crashes are counted apart from failures: a dead letter
+     * takes {@code maxAttempts} of them, and at least three.
+     */
+    public QueueOptions countCrashes(boolean count) {
+        return new QueueOptions(maxMessages, maxBytes, maxAttempts, maxKeys, count);
+    }
+
+    /** Returns whether a crash uses up an attempt. */
+    public boolean countCrashes() {
+        return countCrashes == null ? maxAttempts != null : countCrashes;
     }
 
     /** Sets the most {@linkplain OfferOptions#key(String) offer keys} that the queue remembers; at least 1. */
     public QueueOptions maxKeys(int keys) {
         requirePositive("maxKeys", keys);
-        return new QueueOptions(maxMessages, maxBytes, maxAttempts, keys);
+        return new QueueOptions(maxMessages, maxBytes, maxAttempts, keys, countCrashes);
     }
 
     /** Returns the most offer keys that the queue remembers. */

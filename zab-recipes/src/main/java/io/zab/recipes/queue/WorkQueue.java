@@ -21,8 +21,11 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>An attempt whose node died or was cut off is a <em>crash</em>. From its second crash on, a message is retried
  * singly: a node gets one such message at a time, and no further message of that queue meanwhile. For up to a minute
- * after the crash, it also waits for a node that holds no other message of the queue. Only a crash of such a retry makes
- * a dead letter. If the lease of a {@link #take} expires while its node seems healthy, that is a failure, not a crash.
+ * after the crash, it also waits for a node that holds no other message of the queue. If crashes {@linkplain
+ * QueueOptions#countCrashes(boolean) count as attempts}, a last attempt that follows a crash is made singly too.
+ * Otherwise only a crash of such a retry makes a dead letter.
+ *
+ * <p>If the lease of a {@link #take} expires while its node seems healthy, that is a failure, not a crash.
  *
  * @param <T> the type of the messages
  */

@@ -7,6 +7,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -155,5 +156,68 @@ class JobOwnerTest {
         cluster.await(removed);
         assertThat(cluster.await(job.control().status())).isEmpty();
         assertThat(paused).isCompletedExceptionally();
+    }
+
+    private void deployWithDefaultName(int node, String name, Schedule schedule) {
+        cluster.zab(node).client().setOrigin(new Origin(false));
+        deploy(node, name, "", schedule);
+    }
+
+    private void kill(int node) {
+        cluster.restart(node);
+        cluster.advance(Duration.ofSeconds(7));
+    }
+
+    @Test
+    void jobFollowsARollingChangeOfADefaultNameAndItsRollback() throws IOException {
+        deployWithDefaultName(2, "blue", OFTEN);
+        deployWithDefaultName(3, "green", OFTEN);
+        job.advanceTo(11);
+        assertThat(nodes()).containsExactly(2);
+        assertThat(cluster.zab(3).jobs().conflictSinceStart()).isEmpty();
+
+        cluster.node(3).catchUpBySnapshot();
+        kill(2);
+        deployWithDefaultName(2, "blue", OFTEN);
+        job.advanceTo(21);
+        kill(3);
+        job.advanceTo(31);
+        assertThat(job.seconds()).containsExactly(10L, 20L, 30L);
+        assertThat(job.starts).extracting(ScriptedJob.Start::node).containsExactly(2, 3, 2);
+    }
+
+    @Test
+    void otherScheduleBesideALiveOwnerWithADefaultNameHaltsTheRollout() {
+        deployWithDefaultName(2, "carts", OFTEN);
+        deployWithDefaultName(3, "invoices", DAILY);
+        assertThat(cluster.zab(3).jobs().conflictSinceStart()).isPresent();
+    }
+
+    @Test
+    void ownerFromVersion3LapsesAfterTheUpgradeAndOnlyForADefaultName() {
+        cluster = ScriptedCluster.atVersion(3);
+        job = new ScriptedJob(cluster);
+        deployWithDefaultName(2, "blue", OFTEN);
+        kill(2);
+        deploy(1, "invoices", "", OFTEN);
+        deployWithDefaultName(3, "green", OFTEN);
+        assertThat(nodes()).isEmpty();
+
+        cluster.completeUpgrade();
+        job.advanceTo(15);
+        assertThat(nodes()).containsExactly(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3", "4"})
+    void ownerWithAChosenNameDoesNotLapse(int versionAtItsStart) {
+        cluster = ScriptedCluster.atVersion(versionAtItsStart);
+        job = new ScriptedJob(cluster);
+        deploy(2, "carts", "", OFTEN);
+        cluster.completeUpgrade();
+        job.advanceTo(3);
+        kill(2);
+        deployWithDefaultName(3, "invoices", OFTEN);
+        assertThat(nodes()).isEmpty();
     }
 }

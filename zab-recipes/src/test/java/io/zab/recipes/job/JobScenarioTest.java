@@ -420,14 +420,47 @@ class JobScenarioTest {
     }
 
     @Test
-    void secondScheduleOrTaskOnOneNodeIsRefusedUntilTheFirstRunnerStops() {
+    void newestRunnerOfANodeWinsAlsoWithAnEarlierSchedule() {
+        ScriptedJob newest = new ScriptedJob(cluster);
+        job.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(11);
+        job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
+        job.advanceTo(17);
+        RunnerClient runner = newest.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(33);
+        assertThat(job.seconds()).containsExactly(10L, 12L, 16L);
+        assertThat(newest.seconds()).containsExactly(20L, 30L);
+
+        cluster.await(runner.stop());
+        job.advanceTo(37);
+        assertThat(job.seconds()).endsWith(36L);
+    }
+
+    @Test
+    void replacedRunnerFinishesItsRunBeforeTheNewerOneStarts() {
+        ScriptedJob newer = new ScriptedJob(cluster);
+        job.returnsAtOnce = false;
+        job.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(11);
+        newer.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(21);
+        assertThat(job.last().run().isValid()).isTrue();
+        assertThat(newer.starts).isEmpty();
+
+        job.last().end().accept(null);
+        job.advanceTo(31);
+        assertThat(newer.seconds()).containsExactly(20L, 30L);
+    }
+
+    @Test
+    void secondScheduleOrTaskOnOneNodeIsRefusedIfItMayNotReplaceTheFirst() {
         Schedule other = Schedule.every(Duration.ofSeconds(7));
         RunnerClient first = job.deploy(1, TEN_SECONDS, DEFAULTS);
-        assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS))
+        assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS.replaceRunner(false)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("every PT10S");
         assertThatThrownBy(() -> cluster.zab(1)
-                        .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS)
+                        .job(ScriptedJob.NAME, TEN_SECONDS, DEFAULTS.replaceRunner(false))
                         .run(run -> {}))
                 .hasMessageContaining("another task");
         job.advanceTo(11);

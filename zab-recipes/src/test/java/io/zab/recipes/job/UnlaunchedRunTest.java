@@ -115,6 +115,6 @@ class UnlaunchedRunTest {
 
         mixed.completeUpgrade();
 
-        assertThat(mixed.zab(2).client().state().version()).isEqualTo(3);
+        assertThat(mixed.zab(2).client().state().version()).isGreaterThanOrEqualTo(3);
     }
 }

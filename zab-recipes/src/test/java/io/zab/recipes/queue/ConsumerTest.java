@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -96,6 +99,37 @@ class ConsumerTest {
                             other.takeBlocking(LONG, LONG).orElseThrow().value(),
                             other.takeBlocking(LONG, LONG).orElseThrow().value()))
                     .containsExactlyInAnyOrder("a", "b");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void messageThatWaitsInTheExecutorKeepsItsOnlyAttempt() throws Exception {
+        ExecutorService oneThread = Executors.newSingleThreadExecutor();
+        try (TestCluster<Coordination> cluster = start(1)) {
+            Coordination zab = cluster.get(1);
+            cluster.await(() -> zab.mount().activeVersion() >= 4);
+            WorkQueue<String> queue =
+                    zab.queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(1));
+            CountDownLatch started = new CountDownLatch(1);
+            queue.consume(2, ConsumerOptions.defaults().executor(oneThread).lease(Duration.ofSeconds(4)), delivery -> {
+                started.countDown();
+                new CountDownLatch(1).await();
+            });
+            queue.offer("seen").get();
+            started.await();
+            queue.offer("waiting").get();
+            queue.offer("not leased").get();
+
+            cluster.restart(1);
+
+            WorkQueue<String> after = queue(cluster, 1);
+            cluster.await(() -> after.stats().join().leased() == 0);
+            assertThat(after.deadLetters(0, 10).get())
+                    .extracting(DeadLetter::value)
+                    .containsExactly("seen");
+        } finally {
+            oneThread.shutdownNow();
         }
     }
 }

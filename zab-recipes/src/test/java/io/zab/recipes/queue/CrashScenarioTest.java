@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
@@ -31,11 +33,10 @@ class CrashScenarioTest {
     private final ConsumerOptions options = ConsumerOptions.defaults().executor(handlers::add);
     private final List<String> handled = new ArrayList<>();
     private ScriptedCluster cluster = new ScriptedCluster();
-    private int maxAttempts = 1;
+    private QueueOptions bounds = QueueOptions.defaults().countCrashes(false).maxAttempts(1);
 
     private WorkQueue<String> queue(int node, String name) {
-        return cluster.zab(node)
-                .queue(name, Codec.strings(), QueueOptions.defaults().maxAttempts(maxAttempts));
+        return cluster.zab(node).queue(name, Codec.strings(), bounds);
     }
 
     private void offer(String name, String... values) {
@@ -69,8 +70,72 @@ class CrashScenarioTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 1", "3, 1", "3, 3", "4, 1", "4, 3"})
+    void explicitMaxAttemptsBoundsTheCallsOfAHandlerThatCrashes(int version, int maxAttempts) {
+        cluster = ScriptedCluster.atVersion(version);
+        bounds = QueueOptions.defaults().maxAttempts(maxAttempts);
+        offer("a", "charge");
+        for (int start = 0; start < 5; start++) {
+            queue(2, "a").consume(1, options, each -> {
+                handled.add(each.value());
+                cluster.node(2).connected = false;
+            });
+            runHandlers();
+            crash();
+        }
+
+        assertThat(handled).hasSize(maxAttempts);
+        assertThat(dead("a")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3", "4"})
+    void takeWithInheritedOptionsObeysTheExplicitMaxAttemptsOfTheQueue(int version) {
+        cluster = ScriptedCluster.atVersion(version);
+        bounds = QueueOptions.defaults().maxAttempts(1);
+        offer("a", "charge");
+        bounds = QueueOptions.inherited();
+        assertThat(take(2, "a")).isPresent();
+        crash();
+
+        assertThat(take(3, "a")).isEmpty();
+        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("Its consumer crashed or was cut off");
+    }
+
     @Test
-    void onlyTheMessagesThatKillTheProcessBecomeDeadLetters() throws IOException {
+    void crashesAndFailuresShareAnExplicitMaxAttempts() {
+        bounds = QueueOptions.defaults().maxAttempts(3);
+        offer("a", "job");
+        crashTwiceHolding("a");
+        cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO));
+
+        assertThat(dead("a")).extracting(DeadLetter::attempts).containsExactly(3);
+    }
+
+    @Test
+    void leaseThatTheApplicationNeverSawUsesUpNoAttempt() {
+        cluster = ScriptedCluster.atVersion(3);
+        bounds = QueueOptions.defaults().maxAttempts(1);
+        queue(2, "a").consume(2, options.lease(Duration.ofMillis(100)), each -> {});
+        cluster.advance(SECOND);
+        cluster.completeUpgrade();
+        cluster.advance(SECOND);
+        var unused = queue(2, "a").take(HOUR, HOUR);
+        cluster.run();
+        cluster.node(2).stalled = true;
+        offer("a", "job");
+        cluster.advance(SECOND);
+        crash();
+
+        assertThat(take(3, "a").orElseThrow().attempt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1, 3, ' 3 times'", "true, 2, 2, ''", "true, 3, 3, ''"})
+    void onlyTheMessagesThatKillTheProcessBecomeDeadLetters(boolean count, int maxAttempts, int crashes, String suffix)
+            throws IOException {
+        bounds = bounds.countCrashes(count).maxAttempts(maxAttempts);
         offer("a", "poison", "a1", "poison", "a2", "a3", "a4");
         offer("b", "b1", "b2");
 
@@ -90,15 +155,15 @@ class CrashScenarioTest {
 
         assertThat(handled).containsExactlyInAnyOrder("a1", "a2", "a3", "a4", "b1", "b2");
         assertThat(dead("a")).hasSize(2).allSatisfy(letter -> {
-            assertThat(letter.crashes()).isEqualTo(3);
-            assertThat(letter.cause()).isEqualTo("Its consumer crashed or was cut off 3 times");
+            assertThat(letter.crashes()).isEqualTo(crashes);
+            assertThat(letter.cause()).isEqualTo("Its consumer crashed or was cut off" + suffix);
         });
         assertThat(cluster.node(2).snapshot()).isEqualTo(cluster.node(1).snapshot());
     }
 
     @Test
     void crashUsesUpNoneOfTheAllowedFailures() {
-        maxAttempts = 2;
+        bounds = bounds.maxAttempts(2);
         offer("a", "job");
         crashTwiceHolding("a");
 

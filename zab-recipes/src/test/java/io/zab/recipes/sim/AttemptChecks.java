@@ -10,8 +10,14 @@ import java.util.Set;
 
 /** Checks which attempts make a dead letter, that repeated crashes are retried singly, and that messages reach a handler. */
 final class AttemptChecks {
+    private record Lease(long id, long token) {}
+
     private final RecipeRun run;
     private final Set<ClaimId> consumerTakes = new HashSet<>();
+    private final Set<ClaimId> limitedTakes = new HashSet<>();
+    private final Set<Lease> begun = new HashSet<>();
+    private final Set<Lease> seen = new HashSet<>();
+    private final Set<Lease> uncounted = new HashSet<>();
     private final Map<Long, Integer> crashes = new HashMap<>();
     private final Set<Long> isolated = new HashSet<>();
     private final Map<Long, Long> extendedTokens = new HashMap<>();
@@ -24,6 +30,31 @@ final class AttemptChecks {
 
     void onConsumerTake(ClaimId take) {
         consumerTakes.add(take);
+    }
+
+    void onLimitedTake(ClaimId take, boolean byConsumer) {
+        limitedTakes.add(take);
+        if (byConsumer) {
+            onConsumerTake(take);
+        }
+    }
+
+    void onBegun(long id, long token) {
+        begun.add(new Lease(id, token));
+    }
+
+    void onHandedOver(long id, long token) {
+        accountFor(id);
+        seen.add(new Lease(id, token));
+        checkCounted(new Lease(id, token));
+    }
+
+    private void checkCounted(Lease lease) {
+        run.check(
+                !seen.contains(lease) || !uncounted.contains(lease),
+                "AttemptLimit",
+                "%s was seen, but not counted",
+                lease);
     }
 
     void onExtended(long id, long token) {
@@ -45,15 +76,23 @@ final class AttemptChecks {
         boolean byConsumer = consumerTakes.contains(old.taker());
         boolean forgotten =
                 expired && !byConsumer && run.reference().state().sessions().isEligible(old.taker());
+        boolean limited = limitedTakes.contains(old.taker());
+        Lease lease = new Lease(id, old.token());
+        if (limited && counts) {
+            run.check(nacked || begun.contains(lease), "AttemptLimit", "%s was counted, but never began", lease);
+        } else if (limited) {
+            uncounted.add(lease);
+            checkCounted(lease);
+        }
         boolean dies = false;
         if (counts && (nacked || forgotten || run.reference().state().version() < 3)) {
             isolated.remove(id);
-            dies = old.attempts() - crashes.getOrDefault(id, 0) >= limit;
+            dies = old.attempts() - (limited ? 0 : crashes.getOrDefault(id, 0)) >= limit;
         } else if (counts) {
             int count = crashes.merge(id, 1, Integer::sum);
             boolean arrived = !byConsumer || extendedTokens.getOrDefault(id, 0L) == old.token();
-            dies = isolated.contains(id) && arrived && count >= limit;
-            if (count >= 2) {
+            dies = limited ? old.attempts() >= limit : isolated.contains(id) && arrived && count >= limit;
+            if (count >= 2 || (limited && old.attempts() + 1 == limit)) {
                 isolated.add(id);
             }
         }
@@ -66,7 +105,7 @@ final class AttemptChecks {
                 limit,
                 crashes.getOrDefault(id, 0));
         // The cluster cannot know whether the application saw a delivery that reached its node and got no answer.
-        if (dies && !nacked) {
+        if (dies && (!nacked || (old.attempts() > limit && crashes.containsKey(id)))) {
             accountFor(id);
         }
     }

@@ -3,6 +3,7 @@ package io.zab.recipes.sim;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.queue.AttemptCommand;
+import io.zab.recipes.internal.queue.DeliveryLimits;
 import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.Message;
 import io.zab.recipes.internal.queue.QueueCommand;
@@ -18,6 +19,8 @@ import java.util.Set;
 
 /** Checks each change of a message in the reference state against the record that caused it. */
 final class QueueChecks {
+    private static final int LIMITS = 67;
+    private static final Codec<DeliveryLimits.Command> LIMIT_COMMANDS = Codec.records(DeliveryLimits.Command.class);
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
     private static final Codec<ExtendedCommand> EXTENDED_COMMANDS = Codec.records(ExtendedCommand.class);
     private static final Codec<AttemptCommand> ATTEMPT_COMMANDS = Codec.records(AttemptCommand.class);
@@ -62,18 +65,25 @@ final class QueueChecks {
         failed.add(List.of(id, token));
     }
 
-    void onHandedOver(long id) {
-        attempts.accountFor(id);
+    void onHandedOver(long id, long token) {
+        attempts.onHandedOver(id, token);
     }
 
     void checkAllHandedOver() {
         values.keySet().forEach(attempts::checkHandedOver);
     }
 
-    /** Returns the record's command, or the one that a command of mount version 3 wraps; else null. */
+    /** Returns the record's command, or the one that a command of a later mount version wraps; else null. */
     private QueueCommand unwrap(LogEntry entry) {
         AttemptCommand attempt = entry.command(ATTEMPTS, ATTEMPT_COMMANDS);
-        if (attempt instanceof AttemptCommand.ConsumerTake take) {
+        DeliveryLimits.Command limited = entry.command(LIMITS, LIMIT_COMMANDS);
+        if (limited instanceof DeliveryLimits.Command.Take take) {
+            attempts.onLimitedTake(take.take().claim(), take.byConsumer());
+            return take.take();
+        } else if (limited instanceof DeliveryLimits.Command.Begin begin) {
+            attempts.onBegun(begin.lease().id(), begin.lease().token());
+            return begin.lease();
+        } else if (attempt instanceof AttemptCommand.ConsumerTake take) {
             attempts.onConsumerTake(take.take().claim());
             return take.take();
         } else if (attempt instanceof AttemptCommand.Fail fail) {

@@ -29,9 +29,9 @@ final class QueueWorkload implements RecipeWorkload {
     static final String NAME = "queue";
 
     private static final QueueOptions OPTIONS =
-            QueueOptions.defaults().maxMessages(16).maxAttempts(3);
+            QueueOptions.defaults().maxMessages(16).maxAttempts(3).countCrashes(false);
     private static final QueueOptions OTHER_OPTIONS =
-            OPTIONS.maxMessages(10).maxAttempts(2).maxKeys(3);
+            OPTIONS.maxMessages(10).maxAttempts(2).maxKeys(3).countCrashes(true);
     private static final int KEYS = 4;
 
     private final RecipeRun run;
@@ -131,7 +131,7 @@ final class QueueWorkload implements RecipeWorkload {
 
     private void checkDelivery(SimNode node, Delivery<Long> delivery) {
         run.note(node.id(), "takes", delivery.toString());
-        log.onHandedOver(delivery.id());
+        log.onHandedOver(delivery.id(), delivery.token());
         run.check(
                 log.wasOffered(delivery.id(), delivery.value()), "NoInventedMessage", "%s has a wrong value", delivery);
         run.check(

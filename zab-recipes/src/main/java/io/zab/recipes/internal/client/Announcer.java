@@ -2,7 +2,10 @@ package io.zab.recipes.internal.client;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.state.Applications;
+import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.NameOrigins;
 import io.zab.recipes.internal.state.Refusal;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +15,7 @@ final class Announcer implements StateListener {
 
     private final RecipeClient client;
     private long announcedSession;
+    private int announcedVersion;
 
     Announcer(RecipeClient client) {
         this.client = client;
@@ -23,9 +27,16 @@ final class Announcer implements StateListener {
         if (!isMissing(session)) {
             return true;
         }
-        if (announcedSession != session) {
+        int version = client.host().activeVersion();
+        if (announcedSession != session || announcedVersion != version) {
+            announcedVersion = version;
             announcedSession = session;
-            byte[] record = applications.encode(new Applications.Announce(session, client.application()));
+            var announce = new Applications.Announce(session, client.application());
+            byte[] record = client.isActive(Feature.LAPSING_OWNERS)
+                    ? client.state()
+                            .origins()
+                            .encode(new NameOrigins.Announce(announce, Objects.requireNonNull(client.origin())))
+                    : applications.encode(announce);
             client.outbox().send(record, failure -> {
                 if (failure == null) {
                     Refusal refusal = applications.checkNamespace(session);
@@ -42,14 +53,16 @@ final class Announcer implements StateListener {
     /** Returns whether the session needs an announcement that has not been applied. */
     boolean isMissing(long session) {
         return client.application().isNamed()
-                && client.host().activeVersion() >= 3
-                && !client.state().applications().of(session).isNamed();
+                && client.isActive(Feature.APPLICATIONS)
+                && (client.isActive(Feature.LAPSING_OWNERS)
+                        ? client.state().origins().of(session) == null
+                        : !client.state().applications().of(session).isNamed());
     }
 
-    /** Covers a session that is older than version 3. */
+    /** Covers a session that is older than the active version. */
     @Override
     public void afterRecord() {
-        if (announcedSession == 0 && client.application().isNamed()) {
+        if (client.application().isNamed() && announcedVersion != client.host().activeVersion()) {
             Lease lease = client.session().usableLease();
             if (lease != null) {
                 announce(lease.session());

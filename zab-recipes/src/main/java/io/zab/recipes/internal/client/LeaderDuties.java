@@ -136,9 +136,10 @@ final class LeaderDuties {
             return;
         }
         long now = client.scheduler().now();
-        if (client.host().activeVersion() >= ReplicatedState.VERSION) {
+        byte[] upgrade = client.state().upgradeRecord(client.host().activeVersion());
+        if (upgrade != null) {
             current.upgrading = true;
-            propose(client.state().upgradeRecord(), (result, failure) -> current.upgrading = false);
+            propose(upgrade, (result, failure) -> current.upgrading = false);
         } else if (!client.host().isActive() || now >= current.requestVersionAt) {
             current.requestVersionAt = now + VERSION_REQUEST_GAP_NANOS;
             client.host().requestVersion();

@@ -9,7 +9,9 @@ import io.zab.Transaction;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -47,8 +49,8 @@ public final class RecipeClient {
     private final Scheduler scheduler;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
-    private final VersionGate version2 = new VersionGate(this, 2, "0.3.0");
-    private final VersionGate version3 = new VersionGate(this, 3, "0.4.0");
+    private final List<VersionGate> gates = List.of(
+            new VersionGate(this, 2, "0.3.0"), new VersionGate(this, 3, "0.4.0"), new VersionGate(this, 4, "0.5.0"));
     private final Announcer announcer = new Announcer(this);
     private final Outbox outbox = new Outbox(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
@@ -59,6 +61,7 @@ public final class RecipeClient {
     private volatile RecipeHost.@Nullable Settings settings;
     private volatile @Nullable String closedBecause;
     private volatile Application application = Application.UNNAMED;
+    private volatile Origin origin = new Origin(true);
     private int managedTasks;
 
     public RecipeClient(ReplicatedState state, RecipeHost host) {
@@ -73,6 +76,11 @@ public final class RecipeClient {
     /** To be called before the first session. */
     public void setApplication(Application application) {
         this.application = application;
+    }
+
+    /** To be called before the first session. */
+    public void setOrigin(Origin origin) {
+        this.origin = origin;
     }
 
     public synchronized void start(RecipeHost.Settings started) {
@@ -136,8 +144,7 @@ public final class RecipeClient {
             closedBecause = because;
             session.stop();
             NodeClosedException closed = closedException();
-            version2.failAll(closed);
-            version3.failAll(closed);
+            gates.forEach(gate -> gate.failAll(closed));
             claims.failAll(closed);
             outbox.failWaiters(closed);
             observers.forEach(observer -> observer.onClose(closed));
@@ -252,7 +259,7 @@ public final class RecipeClient {
     /** Like {@link #proposeOrWait}, for a record that bulk writes must not shut out, such as an acknowledgement. */
     public void proposeWithPriority(byte[] record, RecipeHost.Completion completion) {
         int version = ReplicatedState.versionOf(record);
-        boolean open = version == 1 || (version == 3 ? version3 : version2).isOpen();
+        boolean open = version == 1 || gate(version).isOpen();
         if (!open || !tryPropose(record, completion)) {
             proposeOrWait(record, completion);
         }
@@ -264,12 +271,11 @@ public final class RecipeClient {
      */
     public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
         int version = ReplicatedState.versionOf(record);
-        VersionGate gate = version == 3 ? version3 : version2;
-        if (version == 1 || gate.isOpen()) {
+        if (version == 1 || gate(version).isOpen()) {
             host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
             return;
         }
-        runLocked(() -> gate.whenOpen(failure -> {
+        runLocked(() -> gate(version).whenOpen(failure -> {
             if (failure == null) {
                 host.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
             } else {
@@ -373,14 +379,18 @@ public final class RecipeClient {
         return claims;
     }
 
-    /** Returns the gate of mount version 2. */
-    public VersionGate versions() {
-        return version2;
+    /** Returns the feature's gate. While it is closed, what worked before must use the older records. */
+    public VersionGate gate(Feature feature) {
+        return gate(feature.version());
     }
 
-    /** Returns the gate of mount version 3. While it is closed, what worked before must use the older records. */
-    public VersionGate version3() {
-        return version3;
+    private VersionGate gate(int version) {
+        return gates.get(version - 2);
+    }
+
+    /** Returns whether the feature's version is active, even if operations still wait at its gate. Any thread. */
+    public boolean isActive(Feature feature) {
+        return host.activeVersion() >= feature.version();
     }
 
     public Outbox outbox() {
@@ -390,6 +400,11 @@ public final class RecipeClient {
     /** Any thread. */
     public Application application() {
         return application;
+    }
+
+    /** Returns the origin of the application's name; null if it has no name. Any thread. */
+    public @Nullable Origin origin() {
+        return application.isNamed() ? origin : null;
     }
 
     Announcer announcer() {

@@ -122,6 +122,11 @@ public interface RecipeHost {
         return false;
     }
 
+    /** Returns whether a task may wait for a record. It may not if one thread simulates the whole cluster. */
+    default boolean allowsBlocking() {
+        return false;
+    }
+
     /** Returns whether the mount is active. */
     boolean isActive();
 

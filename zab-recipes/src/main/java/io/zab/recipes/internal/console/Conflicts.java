@@ -3,6 +3,7 @@ package io.zab.recipes.internal.console;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Refusal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class Conflicts {
     public static boolean isNamespaceUnconfirmed(Coordination zab) {
         RecipeClient client = Engine.of(zab).client();
         return client.callLocked(() -> client.application().isNamed()
-                && client.host().activeVersion() >= 3
+                && client.isActive(Feature.APPLICATIONS)
                 && (!client.state().applications().of(client.session().id()).isNamed()
                         || checkNamespace(client) != null));
     }

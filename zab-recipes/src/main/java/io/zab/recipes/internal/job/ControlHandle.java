@@ -6,6 +6,7 @@ import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.job.JobCommand.Action;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
@@ -96,7 +97,7 @@ public class ControlHandle implements JobControl {
                         // The job may be removed before the record is applied.
                         boolean guarded = mustExist
                                 && action == Action.PAUSE
-                                && client.state().version() >= 3;
+                                && client.state().has(Feature.PAUSE_EXISTING);
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
                         propose(jobs.state.encode(command), completion);
                     }
@@ -105,7 +106,7 @@ public class ControlHandle implements JobControl {
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        client.versions().whenOpen(failure -> {
+        client.gate(Feature.JOBS).whenOpen(failure -> {
             if (failure == null) {
                 client.host()
                         .propose(

@@ -33,7 +33,7 @@ public final class JobHandle extends ControlHandle implements Job {
     @Override
     @Nullable
     Refusal checkOwner() {
-        return jobs.state.checkOwner(name, description, client.application());
+        return jobs.state.checkOwner(name, description, client.application(), client.origin());
     }
 
     @Override

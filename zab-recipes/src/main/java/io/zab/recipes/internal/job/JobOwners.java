@@ -3,17 +3,26 @@ package io.zab.recipes.internal.job;
 import io.zab.Codec;
 import io.zab.recipes.internal.state.Application;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.Table;
 import org.jspecify.annotations.Nullable;
 
-/** The application that each job belongs to: the first with a name that ran it. It stays until the job is removed. */
+/**
+ * The application that each job belongs to: the first with a name that ran it. It stays until the job is removed, or
+ * until it {@linkplain #mayLapse lapses}.
+ */
 final class JobOwners {
     final Table<String, Application> rows = new Table<String, Application>(
                     Codec.strings(),
                     Codec.records(Application.class),
                     (job, owner) -> 2L * job.length() + owner.charge())
             .optional();
+    /** An owner has no row here until it has run the job under mount version 4. */
+    final Table<String, Origin> origins = new Table<String, Origin>(
+                    Codec.strings(), Codec.records(Origin.class), (job, origin) -> 0)
+            .since(Feature.LAPSING_OWNERS.version());
 
     /**
      * Checks that an application may run a job. One without a name may be an older instance of the owner, so it is refused
@@ -47,5 +56,27 @@ final class JobOwners {
     /** Leaves a job open to every application until it is removed. Its row has no name. */
     void share(String job) {
         rows.put(job, Application.UNNAMED);
+    }
+
+    void recordOrigin(String job, Application claimant, @Nullable Origin origin) {
+        Application owner = rows.get(job);
+        if (origin != null && owner != null && owner.name().equals(claimant.name())) {
+            origins.put(job, origin);
+        }
+    }
+
+    /**
+     * Returns whether the owner loses the job once it has no session, because the user never chose its name. If that is
+     * unknown, the owner is assumed to be configured like the claimant.
+     */
+    boolean mayLapse(String job, @Nullable Origin ofClaimant) {
+        Origin recorded = origins.get(job);
+        Origin origin = recorded != null ? recorded : ofClaimant;
+        return origin != null && !origin.chosen();
+    }
+
+    void remove(String job) {
+        rows.remove(job);
+        origins.remove(job);
     }
 }

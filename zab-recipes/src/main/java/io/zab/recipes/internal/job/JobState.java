@@ -8,6 +8,8 @@ import io.zab.recipes.internal.state.Application;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
+import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -49,7 +51,7 @@ public final class JobState extends RecipeState<JobCommand> {
             new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Table.charge(name));
 
     private final JobOwners owners = new JobOwners();
-    private final List<Table<?, ?>> tables = List.of(jobs, runners, revoked, owners.rows);
+    private final List<Table<?, ?>> tables = List.of(jobs, runners, revoked, owners.rows, owners.origins);
     /** The runners of each job that has any, by schedule. */
     private final Map<String, TreeMap<String, TreeSet<ClaimId>>> deployed = new HashMap<>();
 
@@ -157,9 +159,23 @@ public final class JobState extends RecipeState<JobCommand> {
     }
 
     @Nullable
-    Refusal checkOwner(String name, String schedule, Application claimant) {
+    Refusal checkOwner(String name, String schedule, Application claimant, @Nullable Origin origin) {
+        Refusal refusal = owners.check(name, claimant, knowsSchedule(name, schedule));
+        if (refusal == null || !ownerMayLapse(name, origin)) {
+            return refusal;
+        }
+        return state.applications().hasSession(ownerOf(name))
+                ? Refusal.conflict(refusal.message() + ", or stop its instances")
+                : null;
+    }
+
+    boolean knowsSchedule(String name, String schedule) {
         JobRow job = jobs.get(name);
-        return job == null ? null : owners.check(name, claimant, job.schedules().contains(schedule));
+        return job != null && job.schedules().contains(schedule);
+    }
+
+    boolean ownerMayLapse(String name, @Nullable Origin ofClaimant) {
+        return state.has(Feature.LAPSING_OWNERS) && owners.mayLapse(name, ofClaimant);
     }
 
     public Application ownerOf(String name) {
@@ -212,19 +228,24 @@ public final class JobState extends RecipeState<JobCommand> {
         JobRow job = withSchedule(old == null ? JobRow.NEW : old, join.schedule());
         Runner runner = new Runner(name, join.schedule());
         Application application = state.applications().of(join.runner().session());
+        Origin origin = state.origins().of(join.runner().session());
         // A known job may be the one that frees memory. The limit on a session's claims bounds the excess.
-        boolean known = old != null && old.schedules().contains(join.schedule());
+        boolean known = knowsSchedule(name, join.schedule());
         long moreBytes = known ? 0 : charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old));
         Refusal refusal = Checks.first(
                 state.checkNewClaim(join.runner()),
                 Checks.name("name", name),
                 Checks.name("schedule's description", join.schedule()),
-                checkOwner(name, join.schedule(), application),
+                checkOwner(name, join.schedule(), application, origin),
                 state.checkReserve(moreBytes));
         if (refusal != null) {
             return refusal;
         }
+        if (owners.check(name, application, known) != null) {
+            owners.remove(name); // The owner has lapsed.
+        }
         owners.claim(name, application);
+        owners.recordOrigin(name, application, origin);
         runners.put(join.runner(), runner);
         index(join.runner(), runner);
         put(name, job);
@@ -398,7 +419,7 @@ public final class JobState extends RecipeState<JobCommand> {
                             Refusal.Cause.IN_USE, "a node still runs " + named(name) + ". Close its runners first");
                 }
                 jobs.remove(name);
-                owners.rows.remove(name);
+                owners.remove(name);
                 unlaunched.forget(name, run -> true);
                 return true;
             }
@@ -464,6 +485,15 @@ public final class JobState extends RecipeState<JobCommand> {
                     .filter(other -> other.session() != claim.session())
                     .forEach(this::dismissIfForeign);
         }
+    }
+
+    @Override
+    protected void onOriginAnnounced(ClaimId claim) {
+        long session = claim.session();
+        owners.recordOrigin(
+                runners.require(claim).name(),
+                state.applications().of(session),
+                state.origins().of(session));
     }
 
     /** Returns whether the job has gained another owner since the runner joined. If so, ends it unless it has a run. */

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SharedClock;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,8 @@ public final class Jobs implements StateListener, SharedClock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CONFLICT_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** How long a replaced runner may stay open before that is logged. */
+    private static final long REPLACEMENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Deferred(List<Runnable> actions, Scheduler.Alarm deadline) {}
 
@@ -63,8 +67,8 @@ public final class Jobs implements StateListener, SharedClock {
         client.requireOpen();
         runners.getOrDefault(runner.name, List.of()).stream()
                 .filter(RunnerClient::isServing)
-                .findFirst()
-                .ifPresent(first -> checkSecondRunner(first, runner));
+                .reduce((older, newer) -> newer)
+                .ifPresent(current -> replace(current, runner));
         runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
         neverJoined.add(runner);
         // The timer thread sends the joins of a burst together, so that they share their disk writes.
@@ -76,34 +80,54 @@ public final class Jobs implements StateListener, SharedClock {
         checkDeferredSoon(runner.name);
     }
 
-    /** Returns a conflict with a job's owner that has kept a runner out since its start. */
+    /**
+     * Returns a conflict with a job's owner that has kept a runner out since its start. What looks like a rolling rename
+     * does not count, because the owner lapses only if that rollout continues.
+     */
     public Optional<Refusal> conflictSinceStart() {
         return neverJoined.stream()
+                .filter(runner -> !(state.ownerMayLapse(runner.name, client.origin())
+                        && state.knowsSchedule(runner.name, runner.schedule)))
                 .map(RunnerClient::conflict)
                 .filter(Objects::nonNull)
                 .findFirst();
     }
 
     /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
-    private static void checkSecondRunner(RunnerClient first, RunnerClient second) {
+    private void replace(RunnerClient first, RunnerClient second) {
         String job = JobState.named(first.name);
         boolean sameSchedule = first.schedule.equals(second.schedule);
-        if (!sameSchedule || !first.taskClass.equals(second.taskClass)) {
+        if (!second.options.replaceRunner() && !(sameSchedule && first.taskClass.equals(second.taskClass))) {
             throw new IllegalStateException("This node already runs " + job + " with "
                     + (sameSchedule ? "another task" : "the schedule " + Checks.quote(first.schedule))
                     + ", and only one of the two would run. Use another name, or stop the first runner");
         }
-        LOG.warn("This node has several runners of {}. Only one of them runs each occurrence", job);
+        client.scheduler().after(REPLACEMENT_NANOS, () -> {
+            if (first.isServing() && successorsOf(first).findAny().isPresent()) {
+                LOG.error(
+                        "This node has several runners of {}. The older one, with the schedule {}, no longer runs. Close it, or give the jobs different names",
+                        job,
+                        Checks.quote(first.schedule));
+            }
+        });
+    }
+
+    /** Returns the newer runners of the same job that take this runner's place. */
+    Stream<RunnerClient> successorsOf(RunnerClient runner) {
+        List<RunnerClient> ofJob = runners.getOrDefault(runner.name, List.of());
+        return ofJob.stream()
+                .skip(ofJob.indexOf(runner) + 1L)
+                .filter(newer -> newer.isServing() && newer.conflict() == null);
     }
 
     /** Waits for mount version 2. A runner that was refused proposes nothing while the job has the other owner. */
     void whenJoinable(RunnerClient runner, Outbox.Waiter waiter) {
-        Refusal refusal = state.checkOwner(runner.name, runner.schedule, client.application());
+        Refusal refusal = state.checkOwner(runner.name, runner.schedule, client.application(), client.origin());
         if (refusal != null && nextConflictErrorAt.containsKey(runner.name)) {
             waiter.done(refusal.toException());
         } else {
             nextConflictErrorAt.remove(runner.name);
-            client.versions().whenOpen(waiter);
+            client.gate(Feature.JOBS).whenOpen(waiter);
         }
     }
 

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +123,7 @@ final class RunSupervisor {
     }
 
     private boolean canGiveBack() {
-        return client.host().activeVersion() >= 3;
+        return client.isActive(Feature.UNLAUNCHED_RUNS);
     }
 
     void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {

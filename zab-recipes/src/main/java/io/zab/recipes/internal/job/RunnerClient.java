@@ -48,7 +48,7 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     /** The runner's standing in the cluster. It may join or lose its session in any {@link Mode}. */
     private enum Membership {
-        /** It has not joined yet, or has lost its session and must join again. */
+        /** It has not joined yet, or must join again because it lost its session or was replaced. */
         ABSENT,
         /** Its claim is in the replicated state, so it can win runs. */
         JOINED,
@@ -78,11 +78,11 @@ public final class RunnerClient extends Claim implements JobRunner {
     final String name;
     final String schedule;
     final Class<?> taskClass;
+    final JobOptions options;
 
     private final Jobs jobs;
     private final Scope scope;
     private final Occurrences occurrences;
-    private final JobOptions options;
     private final RunSupervisor supervisor;
     private final SharedResult<Void> stopped;
     private final long initialDelayEnd;
@@ -127,13 +127,17 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     /** Returns whether the cluster is about to learn of this runner. */
     boolean isJoining() {
-        return membership == Membership.ABSENT && mode == Mode.SERVING;
+        return membership == Membership.ABSENT && mode == Mode.SERVING && !isReplaced();
+    }
+
+    private boolean isReplaced() {
+        return jobs.successorsOf(this).findAny().isPresent();
     }
 
     /** Returns the conflict with the job's owner that keeps this runner out, or null. */
     @Nullable
     Refusal conflict() {
-        return !isServing() ? null : jobs.state.checkOwner(name, schedule, client.application());
+        return !isServing() ? null : jobs.state.checkOwner(name, schedule, client.application(), client.origin());
     }
 
     /** Takes the next step, if one is due. It may be called at any time. */
@@ -148,6 +152,8 @@ public final class RunnerClient extends Claim implements JobRunner {
             long wait = notBefore - client.scheduler().now();
             if (wait > 0) {
                 alarm = client.scheduler().after(wait, this::advance);
+            } else if (isReplaced()) {
+                standBy();
             } else if (membership != Membership.JOINED) {
                 join();
             } else {
@@ -157,6 +163,19 @@ public final class RunnerClient extends Claim implements JobRunner {
         if (step == Step.NONE && supervisor.isIdle()) {
             jobs.slots.release(this);
         }
+    }
+
+    /** Gives up the claim once a successor has one, because it could keep this runner's schedule in force. */
+    private void standBy() {
+        if (membership == Membership.JOINED
+                && finishing == 0
+                && jobs.successorsOf(this).anyMatch(newer -> newer.membership == Membership.JOINED)) {
+            membership = Membership.ABSENT;
+            supervisor.onClaimEnd("its runner was replaced");
+            client.claims().withdraw(this, Outbox.Waiter.NONE);
+        }
+        alarm = client.scheduler()
+                .after(membership == Membership.JOINED ? RETRY_NANOS : SLOW_RETRY_NANOS, this::advance);
     }
 
     private void endStep(long pauseNanos) {

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.job;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -134,7 +135,7 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
 
     /** Remembers a run that ends with its runner, whose process may yet give it back. */
     void onRunnerLost(String name, JobRow.Run run) {
-        if (state.version() >= 3 && !jobs.isRevoked(run.token())) {
+        if (state.has(Feature.UNLAUNCHED_RUNS) && !jobs.isRevoked(run.token())) {
             add(name, run, false);
         }
     }

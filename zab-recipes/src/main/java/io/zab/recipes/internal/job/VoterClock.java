@@ -5,6 +5,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.state.Feature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -234,7 +235,7 @@ final class VoterClock {
         askedAgain = true;
         if (!reporting) {
             reporting = true;
-            client.scheduler().after(0, () -> client.versions().whenOpen(this::report));
+            client.scheduler().after(0, () -> client.gate(Feature.JOBS).whenOpen(this::report));
         }
     }
 

@@ -12,6 +12,7 @@ import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.lock.FencedSemaphore;
@@ -141,10 +142,10 @@ public final class LockRequests implements FencedSemaphore {
 
         /** A request with a payload waits for version 2 of the mount. */
         CompletableFuture<T> startWhenSupported() {
-            if (payload == null || client.versions().isOpen()) {
+            if (payload == null || client.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
                 return start();
             }
-            client.runLocked(() -> client.versions().whenOpen(failure -> {
+            client.runLocked(() -> client.gate(Feature.ELECTION_PAYLOADS).whenOpen(failure -> {
                 if (failure != null) {
                     fail(failure);
                 } else if (!future.isDone()) {

@@ -5,6 +5,7 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -215,7 +216,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
                             request.weight(),
                             request.order(),
                             state.zxid(),
-                            state.version() >= 3 ? state.leaderTimeMillis() : 0));
+                            state.has(Feature.GRANT_TIMES) ? state.leaderTimeMillis() : 0));
             state.markChanged(claim);
         }
     }

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.queue;
 import io.zab.Codec;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -16,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  * Counts the crashes of messages, isolates those that may have caused them, and keeps the causes of dead letters. A
  * crash is a delivery that ended because its consumer died or was cut off. The tables are empty before mount version 3.
  *
- * <p>A session holds at most one isolated message, and gets no other message of that queue meanwhile. Only a crash in
- * isolation can make a dead letter, so a message that kills its process takes no others along.
+ * <p>A session holds at most one isolated message, and gets no other message of that queue meanwhile. Unless {@link
+ * DeliveryLimits} covers the take, only a crash in isolation can make a dead letter, so a message that kills its
+ * process takes no others along.
  */
 final class AttemptState extends RecipeState<AttemptCommand> {
     /** Most crashes have other causes, and isolating all that a killed node held would slow the queue down. */
@@ -78,7 +80,7 @@ final class AttemptState extends RecipeState<AttemptCommand> {
     // ---- Queries
 
     boolean isActive() {
-        return state.version() >= 3;
+        return state.has(Feature.CRASH_COUNTS);
     }
 
     int crashes(long id) {
@@ -146,11 +148,13 @@ final class AttemptState extends RecipeState<AttemptCommand> {
 
     void onTakeEnded(ClaimId take) {
         consumerTakes.remove(take);
+        queues.limits.onTakeEnded(take);
     }
 
-    void onCrashed(long id) {
+    /** @param lastAttempt whether one more crash, even of a neighbour, would make the message a dead letter */
+    void onCrashed(long id, boolean lastAttempt) {
         crashes.put(id, crashes(id) + 1L);
-        if (crashes(id) >= CRASHES_BEFORE_ISOLATION) {
+        if (lastAttempt || crashes(id) >= CRASHES_BEFORE_ISOLATION) {
             isolations.put(id, new Isolation(true, 0));
             state.timers().start(this, id, DRAIN_NANOS);
         }

@@ -134,10 +134,10 @@ final class ConsumerLoop<T> implements QueueConsumer {
         }
     }
 
-    /** Replaces the waiting takes from before mount version 3, for which an expired lease would be a failure. */
+    /** Replaces the waiting takes from an earlier mount version, which would count attempts by its rules. */
     void replaceOutdatedTakes() {
         for (Take take : List.copyOf(takes)) {
-            if (take.outdated) {
+            if (take.version < client.host().activeVersion()) {
                 takes.remove(take);
                 client.claims().withdraw(take, confirmation());
             }
@@ -172,7 +172,8 @@ final class ConsumerLoop<T> implements QueueConsumer {
     /** A request for one message. It is tracked until its handler returns, to learn if the delivery or node ends. */
     private final class Take extends Claim {
         private @Nullable HandlerRun<T> run;
-        private boolean outdated;
+        /** The mount version that was active when the take was sent. */
+        private int version = Integer.MAX_VALUE;
 
         Take() {
             super(ConsumerLoop.this.client);
@@ -180,9 +181,8 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
         @Override
         protected byte[] command(ClaimId claim) {
-            long leaseNanos = options.lease().toNanos();
-            outdated = !client.version3().isOpen();
-            return outdated ? queue.take(claim, leaseNanos, true) : queue.consumerTake(claim, leaseNanos);
+            version = client.host().activeVersion();
+            return queue.consumerTake(claim, options.lease().toNanos());
         }
 
         @Override
@@ -190,6 +190,12 @@ final class ConsumerLoop<T> implements QueueConsumer {
             long id = run == null ? queue.queues.messageOf(claimId()) : 0;
             if (id != 0) {
                 Message message = Objects.requireNonNull(queue.queues.messages().get(id));
+                if (queue.rejectIfExhausted(id, message)) {
+                    takes.remove(this);
+                    client.claims().forget(this);
+                    advance();
+                    return;
+                }
                 HandlerRun<T> granted = new HandlerRun<>(ConsumerLoop.this, this, lease(), id, message);
                 run = granted;
                 takes.remove(this);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Consumers implements StateListener {
     private final RecipeClient client;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
-    private boolean upgraded;
+    private int version;
 
     public Consumers(RecipeClient client) {
         this.client = client;
@@ -62,8 +62,8 @@ public final class Consumers implements StateListener {
 
     @Override
     public void afterRecord() {
-        if (!upgraded && client.version3().isOpen()) {
-            upgraded = true;
+        if (version < client.host().activeVersion()) {
+            version = client.host().activeVersion();
             List.copyOf(running).forEach(ConsumerLoop::replaceOutdatedTakes);
         }
     }

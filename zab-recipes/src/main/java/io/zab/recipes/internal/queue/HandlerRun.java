@@ -13,6 +13,8 @@ import io.zab.recipes.queue.ConsumerOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,19 +73,35 @@ final class HandlerRun<T> {
 
     void start(HandlerThreads threads) {
         scheduleExtension();
-        if (!queue.queues.attempts.isIsolated(id)) {
-            execute(threads);
-            return;
+        boolean isolated = queue.queues.attempts.isIsolated(id);
+        if (isolated) {
+            watchIsolation();
         }
-        watchIsolation();
-        // A crash can make this message a dead letter only once the cluster knows that it has arrived.
-        sendExtension(failure -> {
-            if (failure != null) {
-                onDeliveryEnded();
-            } else if (!finished) {
-                execute(threads);
-            }
-        });
+        Runnable execute = () -> execute(threads, this::run);
+        boolean limited = queue.queues.limits.covers(message);
+        if (limited && options.executor().isPresent() && client.host().allowsBlocking()) {
+            // A message that waits in the application's executor must not use up an attempt.
+            execute(threads, this::recordBeginAndRun);
+        } else if (limited) {
+            recordBegin(begun -> continueIf(begun, execute));
+        } else if (isolated) {
+            // A crash can make this message a dead letter only once the cluster knows that it has arrived.
+            sendExtension(failure -> continueIf(failure == null, execute));
+        } else {
+            execute.run();
+        }
+    }
+
+    private void recordBegin(Consumer<Boolean> then) {
+        queue.begin(id, message.token(), options.lease().toNanos(), then);
+    }
+
+    private void continueIf(boolean recorded, Runnable next) {
+        if (!recorded) {
+            onDeliveryEnded();
+        } else if (!finished) {
+            next.run();
+        }
     }
 
     private void watchIsolation() {
@@ -98,11 +116,11 @@ final class HandlerRun<T> {
         });
     }
 
-    private void execute(HandlerThreads threads) {
+    private void execute(HandlerThreads threads, Runnable task) {
         if (options.executor().isPresent()) {
             options.handlerTimeout().ifPresent(this::watchExecutor);
         }
-        threads.execute(this::run, rejection -> {
+        threads.execute(task, rejection -> {
             consumer.pause(rejection);
             abort(Outcome.INTERRUPTED);
         });
@@ -183,6 +201,25 @@ final class HandlerRun<T> {
     }
 
     // ---- The handler's thread
+
+    /** The wait ends at the latest with the session. */
+    private void recordBeginAndRun() {
+        Semaphore answered = new Semaphore(0);
+        client.runLocked(() -> {
+            if (finished) {
+                answered.release();
+                return;
+            }
+            recordBegin(begun -> {
+                if (!begun) {
+                    onDeliveryEnded();
+                }
+                answered.release();
+            });
+        });
+        answered.acquireUninterruptibly();
+        run();
+    }
 
     private void run() {
         if (!client.callLocked(this::begin)) {

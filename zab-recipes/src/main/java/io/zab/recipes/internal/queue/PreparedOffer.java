@@ -5,6 +5,7 @@ import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.VersionGate;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.Table;
@@ -76,7 +77,7 @@ public final class PreparedOffer {
         if (unbounded) {
             bounds = new Bounds(Integer.MAX_VALUE, Long.MAX_VALUE, bounds.maxAttempts());
         }
-        if (client.host().activeVersion() >= 2) {
+        if (client.isActive(Feature.CHANGED_QUEUE_OPTIONS)) {
             return client.host().proposeWithoutDeadline(encode(bounds, unbounded), lane);
         }
         Bounds inUse = requests.boundsInUse();
@@ -88,7 +89,9 @@ public final class PreparedOffer {
 
     /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
     public boolean isSupported() {
-        VersionGate gate = timeMillis != null ? client.version3() : key != null ? client.versions() : null;
+        VersionGate gate = timeMillis != null
+                ? client.gate(Feature.TIMED_OFFERS)
+                : key != null ? client.gate(Feature.OFFER_KEYS) : null;
         if (gate == null || gate.isOpen()) {
             return true;
         }

@@ -223,7 +223,29 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 Lease lease = lease();
                 // From here on the message's token, not this process, tracks the delivery.
                 client.claims().forget(this);
-                deliverGrant(() -> handOver(claim, lease, id, message));
+                Runnable grant = () -> handOver(claim, lease, id, message);
+                if (requests.rejectIfExhausted(id, message)) {
+                    continueWaiting();
+                } else if (queues.limits.covers(message)) {
+                    requests.begin(id, message.token(), leaseNanos, begun -> {
+                        if (begun) {
+                            deliverGrant(grant);
+                        } else {
+                            onNotBegun(claim, lease);
+                        }
+                    });
+                } else {
+                    deliverGrant(grant);
+                }
+            }
+        }
+
+        private void onNotBegun(ClaimId claim, Lease lease) {
+            giveBack(claim);
+            if (lease.isValid()) {
+                continueWaiting();
+            } else {
+                future.decide(() -> future.completeExceptionally(lostBeforeDelivery()));
             }
         }
 

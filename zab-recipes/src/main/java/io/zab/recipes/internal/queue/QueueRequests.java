@@ -2,11 +2,13 @@ package io.zab.recipes.internal.queue;
 
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.QueueOptions;
@@ -14,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +32,15 @@ final class QueueRequests {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /** How long requests wait for version 2 before they use the queue's bounds. */
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The least time that a client has to begin a delivery. With less, it might never get a message. */
+    private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final RecipeClient client;
     final QueueState queues;
     final String name;
     private final Bounds bounds;
     private final boolean inherits;
+    private final boolean countsCrashes;
     /** Bounded by the limits on operations and claims. */
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
 
@@ -49,6 +55,7 @@ final class QueueRequests {
         this.name = name;
         this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
         this.inherits = options.isInherited();
+        this.countsCrashes = options.countCrashes();
         // Such a handle always names the queue's bounds, so it never needs version 2.
         this.heldBack = inherits;
     }
@@ -58,7 +65,7 @@ final class QueueRequests {
     }
 
     private boolean hasVersion2() {
-        return activated || client.versions().isOpen();
+        return activated || client.gate(Feature.CHANGED_QUEUE_OPTIONS).isOpen();
     }
 
     Bounds boundsInUse() {
@@ -70,8 +77,21 @@ final class QueueRequests {
         return inherits ? boundsInUse() : bounds;
     }
 
+    /** The queue stores only the number, so inherited options treat any but the default as explicit. */
+    private boolean countsCrashes() {
+        return inherits ? boundsInUse().maxAttempts() != bounds.maxAttempts() : countsCrashes;
+    }
+
+    private boolean limitsDeliveries() {
+        return countsCrashes() && client.isActive(Feature.DELIVERY_LIMITS);
+    }
+
     /** Returns the record of a take. The caller holds the monitor. */
     byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
+        if (limitsDeliveries()) {
+            var take = new QueueCommand.Take(claim, name, requested(), Math.max(leaseNanos, BEGIN_NANOS), waits);
+            return queues.limits.encode(new DeliveryLimits.Command.Take(take, false));
+        }
         if (hasVersion2()) {
             return queues.encodeExtended(
                     new ExtendedCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
@@ -83,23 +103,50 @@ final class QueueRequests {
         return queues.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
     }
 
-    /** Like {@link #take}, for a consumer. Mount version 3 must be active. */
+    /** Like {@link #take}, for a consumer. */
     byte[] consumerTake(ClaimId claim, long leaseNanos) {
-        return queues.attempts.encode(
-                new AttemptCommand.ConsumerTake(new QueueCommand.Take(claim, name, requested(), leaseNanos, true)));
+        var take = new QueueCommand.Take(claim, name, requested(), leaseNanos, true);
+        if (limitsDeliveries()) {
+            return queues.limits.encode(new DeliveryLimits.Command.Take(take, true));
+        }
+        return client.isActive(Feature.CRASH_COUNTS)
+                ? queues.attempts.encode(new AttemptCommand.ConsumerTake(take))
+                : take(claim, leaseNanos, true);
+    }
+
+    /** Records that a delivery begins, and reports whether the application may see it. The caller holds the monitor. */
+    void begin(long id, long token, long leaseNanos, Consumer<Boolean> then) {
+        var begin = new DeliveryLimits.Command.Begin(new QueueCommand.Extend(id, token, leaseNanos));
+        client.outbox()
+                .send(
+                        queues.limits.encode(begin),
+                        failure -> then.accept(failure == null && queues.isLeased(id, token)));
+    }
+
+    /**
+     * Fails a delivery that exceeds maxAttempts because an earlier take did not count its crash, as under mount version
+     * 3. Repeating that makes the message a dead letter. The caller holds the monitor.
+     */
+    boolean rejectIfExhausted(long id, Message leased) {
+        boolean exhausted =
+                countsCrashes() && leased.attempts() > requested().maxAttempts() && queues.attempts.crashes(id) > 0;
+        if (exhausted) {
+            client.outbox().send(nack(id, leased.token(), 0, QueueState.CRASHED), Outbox.Waiter.NONE);
+        }
+        return exhausted;
     }
 
     /** Returns the record of a failed attempt. The cause may be empty, and is dropped before mount version 3. */
     byte[] nack(long id, long token, long delayNanos, String cause) {
         QueueCommand.Nack nack = new QueueCommand.Nack(id, token, delayNanos);
-        return !cause.isEmpty() && client.version3().isOpen()
+        return !cause.isEmpty() && client.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
                 ? queues.attempts.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
                 : queues.encode(nack);
     }
 
     /** Returns the record that returns a message whose consumer was cut off. */
     byte[] lose(long id, long token) {
-        return client.version3().isOpen()
+        return client.gate(Feature.CRASH_COUNTS).isOpen()
                 ? queues.attempts.encode(new AttemptCommand.Lose(id, token))
                 : nack(id, token, 0, "");
     }
@@ -168,7 +215,7 @@ final class QueueRequests {
             heldBack = true;
             release();
         });
-        client.versions().whenOpen(failure -> {
+        client.gate(Feature.CHANGED_QUEUE_OPTIONS).whenOpen(failure -> {
             alarm.cancel();
             onAnswer(failure);
         });

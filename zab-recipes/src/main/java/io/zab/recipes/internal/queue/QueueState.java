@@ -39,10 +39,11 @@ public final class QueueState extends RecipeState<QueueCommand> {
         void onDied(long id, Message leased, String cause);
     }
 
-    private static final String CRASHED = "Its consumer crashed or was cut off";
+    static final String CRASHED = "Its consumer crashed or was cut off";
 
     final AttemptState attempts;
     final TimedOffers timedOffers;
+    final DeliveryLimits limits;
     private final DeathListener deaths;
     private final QueueExtension extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
@@ -65,6 +66,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         extension = new QueueExtension(state, this);
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
+        limits = new DeliveryLimits(state, this);
         this.deaths = deaths;
     }
 
@@ -323,7 +325,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Ends a lease as a failure. The take's maxAttempts decides whether the message is retried. */
     private void failAttempt(long id, long delayNanos, String cause) {
         Message message = messages.require(id);
-        if (message.attempts() - attempts.crashes(id) >= attemptLimit(message)) {
+        int used = limits.covers(message) ? message.attempts() : message.attempts() - attempts.crashes(id);
+        if (used >= attemptLimit(message)) {
             setStatus(id, Status.DEAD);
             onDied(id, message, cause);
         } else {
@@ -339,11 +342,19 @@ public final class QueueState extends RecipeState<QueueCommand> {
             return;
         }
         Message message = messages.require(id);
-        boolean dies = attempts.ranInIsolation(id, message) && attempts.crashes(id) + 1 >= attemptLimit(message);
+        if (limits.isUnseen(message)) {
+            requeue(id, message.attempts() - 1, 0);
+            return;
+        }
+        boolean limited = limits.covers(message);
+        long limit = attemptLimit(message);
+        boolean dies = limited
+                ? message.attempts() >= limit
+                : attempts.ranInIsolation(id, message) && attempts.crashes(id) + 1 >= limit;
         setStatus(id, dies ? Status.DEAD : Status.READY);
-        attempts.onCrashed(id);
+        attempts.onCrashed(id, limited && message.attempts() + 1 == limit);
         if (dies) {
-            onDied(id, message, CRASHED + " " + attempts.crashes(id) + " times");
+            onDied(id, message, limited ? CRASHED : CRASHED + " " + attempts.crashes(id) + " times");
         }
     }
 
@@ -387,7 +398,9 @@ public final class QueueState extends RecipeState<QueueCommand> {
         Message message = messages.require(id);
         if (message.status() != Status.LEASED) {
             setStatus(id, Status.READY);
-        } else if (attempts.isConsumerTake(message.taker()) || !state.sessions().isEligible(message.taker())) {
+        } else if (limits.isUnseen(message)
+                || attempts.isConsumerTake(message.taker())
+                || !state.sessions().isEligible(message.taker())) {
             crashAttempt(id);
         } else {
             failAttempt(id, 0, "Its lease expired");

@@ -42,6 +42,11 @@ public final class TimedOffers extends RecipeState<TimedOffers.Command> {
         this.queues = queues;
     }
 
+    @Override
+    protected RecipeState<?> extension() {
+        return queues.limits;
+    }
+
     /** Returns the earliest time that a message waits for; {@link Long#MAX_VALUE} if none waits. */
     long nextTime() {
         return pending.isEmpty() ? Long.MAX_VALUE : pending.first().time();

@@ -34,6 +34,15 @@ public final class Applications extends RecipeState<Applications.Announce> {
         return row == null ? Application.UNNAMED : row.application();
     }
 
+    public boolean hasSession(Application application) {
+        for (var row : rows.rows()) {
+            if (row.value().application().isSameAs(application)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     @Override
     protected Object apply(Announce announce) {
         long session = announce.session();

@@ -106,6 +106,9 @@ public abstract class RecipeState<C> {
     /** The session of one of this part's claims has announced its application. */
     protected void onAnnounced(ClaimId claim) {}
 
+    /** The session of one of this part's claims has announced the origin of its application's name. */
+    protected void onOriginAnnounced(ClaimId claim) {}
+
     /** A session has ended, after all its claims. */
     protected void onSessionEnded(long session) {}
 

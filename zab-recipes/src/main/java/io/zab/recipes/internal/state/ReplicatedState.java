@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
     /** The newest version of the mount. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
 
     /** The parts of mount version 2 have this code or a higher one. */
     public static final int FIRST_CODE_OF_VERSION_2 = 16;
 
     /** The parts of mount version 3 have this code or a higher one. */
     public static final int FIRST_CODE_OF_VERSION_3 = 32;
+
+    /** The parts of mount version 4 have this code or a higher one. */
+    private static final int FIRST_CODE_OF_VERSION_4 = 64;
 
     /** Set in a snapshot's version if it has the {@linkplain Table#optional optional} tables. */
     private static final int WITH_OPTIONAL = 1 << 16;
@@ -42,8 +45,10 @@ public final class ReplicatedState {
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
-    private final Upgrade upgrade = new Upgrade(this);
+    private final List<Upgrade> upgrades =
+            List.of(new Upgrade(this, FIRST_CODE_OF_VERSION_3), new Upgrade(this, FIRST_CODE_OF_VERSION_4));
     private final Applications applications = new Applications(this);
+    private final NameOrigins origins = new NameOrigins(this);
     private int version = 1;
 
     private long zxid;
@@ -53,8 +58,9 @@ public final class ReplicatedState {
     public ReplicatedState() {
         add(timers);
         add(sessions);
-        add(upgrade);
+        upgrades.forEach(this::add);
         add(applications);
+        add(origins);
     }
 
     /** Adds a part and its extension. */
@@ -81,6 +87,10 @@ public final class ReplicatedState {
         return applications;
     }
 
+    public NameOrigins origins() {
+        return origins;
+    }
+
     public Sessions sessions() {
         return sessions;
     }
@@ -93,9 +103,19 @@ public final class ReplicatedState {
         return version;
     }
 
-    /** Returns a record whose only effect is to raise {@link #version} to {@link #VERSION}. */
-    public byte[] upgradeRecord() {
-        return upgrade.encode(new Upgrade.Command());
+    /** Returns whether the feature's rules apply; see {@link #version}. */
+    public boolean has(Feature feature) {
+        return version >= feature.version();
+    }
+
+    /** Returns a record whose only effect is to raise {@link #version} to the target; null if none is needed. */
+    public byte @Nullable [] upgradeRecord(int target) {
+        for (Upgrade upgrade : upgrades) {
+            if (version < target && versionOfPart(upgrade.code()) == target) {
+                return upgrade.encode(new Upgrade.Command());
+            }
+        }
+        return null;
     }
 
     /** Returns the mount version that a record needs. */
@@ -104,6 +124,9 @@ public final class ReplicatedState {
     }
 
     private static int versionOfPart(int code) {
+        if (code >= FIRST_CODE_OF_VERSION_4) {
+            return 4;
+        }
         return code >= FIRST_CODE_OF_VERSION_3 ? 3 : code >= FIRST_CODE_OF_VERSION_2 ? 2 : 1;
     }
 
@@ -207,7 +230,7 @@ public final class ReplicatedState {
      * retry timers and deliveries of a full queue can exceed the budget by more than any fixed margin.
      */
     public @Nullable Refusal checkReserve(long moreBytes) {
-        boolean fits = version >= 3 && bytesOf(reserved) + moreBytes <= Limits.RESERVED_BYTES;
+        boolean fits = has(Feature.MEMORY_RESERVE) && bytesOf(reserved) + moreBytes <= Limits.RESERVED_BYTES;
         return fits ? null : checkMemory(moreBytes);
     }
 

@@ -3,12 +3,12 @@ package io.zab.recipes.internal.state;
 import io.zab.Codec;
 import java.util.List;
 
-/** Marks the log position from which the rules of mount version 3 apply; see {@link ReplicatedState#version}. */
+/** Marks the log position from which the rules of a mount version apply; see {@link ReplicatedState#version}. */
 final class Upgrade extends RecipeState<Upgrade.Command> {
     record Command() {}
 
-    Upgrade(ReplicatedState state) {
-        super(state, ReplicatedState.FIRST_CODE_OF_VERSION_3, Codec.records(Command.class));
+    Upgrade(ReplicatedState state, int code) {
+        super(state, code, Codec.records(Command.class));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
@@ -122,7 +123,7 @@ final class WorkerClient extends Claim implements Worker {
             client.claims().add(this);
             return;
         }
-        client.versions().whenOpen(failure -> {
+        client.gate(Feature.NAMED_WORKERS).whenOpen(failure -> {
             if (draining) {
                 return;
             }

@@ -16,6 +16,7 @@ import io.zab.recipes.internal.latch.LatchState;
 import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.AttemptCommand;
+import io.zab.recipes.internal.queue.DeliveryLimits;
 import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.QueueState;
@@ -67,6 +68,9 @@ class ArbitraryCommandsTest {
             Map.entry(35, AttemptCommand.class),
             Map.entry(51, TimedOffers.Command.class),
             Map.entry(52, Applications.Announce.class),
+            Map.entry(64, Upgrade.Command.class),
+            Map.entry(67, DeliveryLimits.Command.class),
+            Map.entry(68, NameOrigins.Announce.class),
             Map.entry(48, UnlaunchedRuns.Command.class),
             Map.entry(18, LockExtension.Command.class),
             Map.entry(19, ExtendedCommand.class),

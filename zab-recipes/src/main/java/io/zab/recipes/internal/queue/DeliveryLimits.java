@@ -1,0 +1,74 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.List;
+
+/**
+ * The takes whose maxAttempts bounds how often the application sees a message. A part of mount version 4.
+ *
+ * <p>The client records that it begins such a delivery before it hands the message over. So every delivery that the
+ * application saw counts as an attempt, and a lease that ends before that record does not.
+ */
+public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
+    public sealed interface Command {
+        @Tag(1)
+        record Take(QueueCommand.Take take, boolean byConsumer) implements Command {}
+
+        /** Makes the delivery count, and starts its lease again. */
+        @Tag(2)
+        record Begin(QueueCommand.Extend lease) implements Command {}
+    }
+
+    private record Row(boolean begun) {}
+
+    private final QueueState queues;
+    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
+
+    DeliveryLimits(ReplicatedState state, QueueState queues) {
+        super(state, 67, Codec.records(Command.class));
+        this.queues = queues;
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        if (command instanceof Command.Take take) {
+            Object result = take.byConsumer()
+                    ? queues.attempts.apply(new AttemptCommand.ConsumerTake(take.take()))
+                    : queues.take(take.take(), false);
+            if (result.equals(true)) {
+                takes.put(take.take().claim(), new Row(false));
+            }
+            return result;
+        }
+        QueueCommand.Extend lease = ((Command.Begin) command).lease();
+        Object result = queues.apply(lease);
+        Message message = queues.messages().get(lease.id());
+        if (result.equals(true) && message != null && covers(message)) {
+            takes.put(message.taker(), new Row(true));
+        }
+        return result;
+    }
+
+    boolean covers(Message leased) {
+        return takes.get(leased.taker()) != null;
+    }
+
+    /** Returns whether the application cannot have seen this delivery. */
+    boolean isUnseen(Message leased) {
+        return covers(leased) && !takes.require(leased.taker()).begun();
+    }
+
+    void onTakeEnded(ClaimId take) {
+        takes.remove(take);
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return List.of(takes);
+    }
+}
