@@ -38,6 +38,9 @@ public @interface ZabListener {
     /** How often a message is delivered before it becomes a dead letter. The default is the queue's, 10. */
     String maxAttempts() default "";
 
+    /** Whether a crash uses up an attempt: {@code true} or {@code false}. By default it does if maxAttempts is set. */
+    String countCrashes() default "";
+
     /** The name of a {@link Codec} bean. The default is {@linkplain JsonCodecs JSON}. */
     String codec() default "";
 

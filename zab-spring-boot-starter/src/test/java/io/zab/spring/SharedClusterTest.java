@@ -118,8 +118,19 @@ class SharedClusterTest {
     }
 
     @Test
+    void jobContinuesUnderANewSpringApplicationNameAndAfterItsRollback() {
+        service("spring.application.name=blue").run(context -> events.next());
+        for (String name : List.of("green", "blue")) {
+            service("spring.application.name=" + name).run(context -> {
+                context.getBean(Zab.class).jobControl("cleanup").trigger().get();
+                assertThat(events.next()).isEqualTo("cleanup");
+            });
+        }
+    }
+
+    @Test
     void renamedApplicationGetsItsJobOnlyWithItsFormerName(CapturedOutput log) {
-        service("spring.application.name=carts")
+        service("zab.application=carts")
                 .run(context -> assertThat(events.next()).isEqualTo("cleanup"));
         service("spring.application.name=baskets")
                 .run(context -> await(
@@ -134,7 +145,7 @@ class SharedClusterTest {
 
     @Test
     void conflictOverAJobMakesOnlyTheSecondApplicationUnready() {
-        service("spring.application.name=carts").run(context -> {
+        service("zab.application=carts").run(context -> {
             events.next();
             assertThat(health(context).getStatus()).isEqualTo(Status.UP);
         });

@@ -304,7 +304,12 @@ public final class NodeSettings {
                     Key.FORMER_APPLICATION + " is set, but " + Key.APPLICATION + " is missing. Set it to the new name");
         }
         options = with(options, values, Key.NAMESPACE, values::text, options::namespace);
-        options = with(options, values, Key.APPLICATION, values::text, options::application);
+        options = with(
+                options,
+                values,
+                Key.APPLICATION,
+                values::text,
+                values.isDefault(Key.APPLICATION) ? options::defaultApplication : options::application);
         options = with(options, values, Key.FORMER_APPLICATION, values::text, options::formerApplication);
         return with(options, values, Key.LEASE, values::duration, options::lease);
     }

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ public final class Values {
             "d", ChronoUnit.DAYS);
 
     private final Map<Key, String> texts = new EnumMap<>(Key.class);
+    private final Set<Key> defaulted = EnumSet.noneOf(Key.class);
     private final List<String> problems = new ArrayList<>();
     private final List<String> hiddenNames = new ArrayList<>();
     private final Launcher launcher;
@@ -126,7 +129,13 @@ public final class Values {
     public void setDefault(Key key, String text) {
         if (!has(key)) {
             set(key, text);
+            defaulted.add(key);
         }
+    }
+
+    /** Returns whether {@link #setDefault} has supplied the value. */
+    boolean isDefault(Key key) {
+        return defaulted.contains(key);
     }
 
     /**

@@ -50,6 +50,11 @@ final class ListenerMethods {
                 attempts.isEmpty() ? sizes : sizes.maxAttempts(count("maxAttempts", attempts, Integer.MAX_VALUE));
         ConsumerOptions options = calls.complete(
                 method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults()), name);
+        String crashes = method.resolve(annotation.countCrashes());
+        if (!crashes.isEmpty()) {
+            require(crashes.matches("(?i)true|false"), "countCrashes is \"" + crashes + "\". Use true or false");
+            bounds = bounds.countCrashes(Boolean.parseBoolean(crashes));
+        }
         WorkQueue<Object> queue =
                 recipes.queue(local, codec(method, method.resolve(annotation.codec()), payload), bounds);
         KeyValues tags = KeyValues.of("queue", recipes.fullName(local));
