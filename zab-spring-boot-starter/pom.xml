@@ -27,6 +27,9 @@
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-7.version>7.10.1</shedlock-7.version>
     <test.spring.forks>1</test.spring.forks>
+    <!-- For the outbox example, on Spring Boot 3 and 4. -->
+    <modulith.version>1.4.13</modulith.version>
+    <modulith-2.version>2.0.5</modulith-2.version>
   </properties>
 
   <dependencies>

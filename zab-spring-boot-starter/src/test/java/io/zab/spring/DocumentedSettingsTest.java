@@ -85,6 +85,13 @@ class DocumentedSettingsTest {
     }
 
     @Test
+    void outboxSettingsAreThoseOfTheConsumerApplication() throws IOException {
+        assertThat(page("develop/spring-messages.md"))
+                .contains(Files.readString(
+                        Path.of("src/test/consumer/outbox/src/main/resources/application.properties")));
+    }
+
+    @Test
     void metadataDescribesExactlyThePropertiesThatTheTableLists() throws IOException {
         Object metadata = new Yaml()
                 .load(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));

@@ -114,6 +114,7 @@ final class ConsumerProject {
             modules.add(copyApplication("minimal", boot));
             modules.add(copyApplication("billing", boot));
             modules.add(copyApplication("shop", boot));
+            modules.add(copyApplication("outbox", boot));
         }
         Path consumer = directory.resolve("consumer");
         Files.writeString(consumer.resolve("pom.xml"), """
@@ -133,6 +134,8 @@ final class ConsumerProject {
     private String copyApplication(String name, String boot) throws Exception {
         String shedLock =
                 read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "shedlock.version" : "shedlock-7.version");
+        String modulith =
+                read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "modulith.version" : "modulith-2.version");
         String module = boot.isEmpty() ? name : name + "-" + boot;
         Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
         copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());
@@ -141,6 +144,7 @@ final class ConsumerProject {
                 Files.readString(pom)
                         .replace("@zab.version@", version)
                         .replace("@boot.version@", boot)
+                        .replace("@modulith.version@", modulith)
                         .replace("@shedlock.version@", shedLock));
         return module;
     }

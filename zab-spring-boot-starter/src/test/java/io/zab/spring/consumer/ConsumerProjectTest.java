@@ -118,6 +118,12 @@ class ConsumerProjectTest {
 
     @ParameterizedTest
     @MethodSource(BOOT_VERSIONS)
+    void outboxLosesNoCommittedOrderWhenItsProcessIsKilled(String boot) throws Exception {
+        OutboxCrashes.assertNoOrderIsLost(jar("outbox", boot), directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
     void wrongOrMisspeltPropertyIsNamedWithoutAStackTrace(String boot) throws Exception {
         try (ChildProcess wrong = startMinimal(boot, "--zab.id=4");
                 ChildProcess misspelt = startMinimal(boot, "--zab.node-id=1")) {
