@@ -15,11 +15,14 @@ import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
@@ -32,6 +35,19 @@ final class NodeOptions {
 
     static Values values(ZabProperties properties) {
         return values(properties, new Binder(List.of()));
+    }
+
+    /** Also looks for the rest of a wrapped peer list, whose names do not start with a letter. */
+    static Values values(ZabProperties properties, ConfigurableEnvironment environment) {
+        Values values = values(properties, Binder.get(environment));
+        for (var source : environment.getPropertySources()) {
+            if (source instanceof EnumerablePropertySource<?> listed) {
+                Stream.of(listed.getPropertyNames())
+                        .filter(name -> name.matches("\\P{L}.*"))
+                        .forEach(name -> values.inspectForeign(name, String.valueOf(listed.getProperty(name))));
+            }
+        }
+        return values;
     }
 
     /** Also warns about missing units, which only the text in {@code source} shows. */

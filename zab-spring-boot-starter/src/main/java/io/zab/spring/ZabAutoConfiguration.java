@@ -91,7 +91,7 @@ public final class ZabAutoConfiguration {
         NodeSettings settings = TestHint.onFailure(
                 environment,
                 () -> NodeOptions.settings(
-                        NodeOptions.values(properties, Binder.get(environment)),
+                        NodeOptions.values(properties, environment),
                         transport.getIfAvailable(),
                         bundles.getIfAvailable()));
         OptionalMount zookeeper = optionalMount.getIfAvailable();

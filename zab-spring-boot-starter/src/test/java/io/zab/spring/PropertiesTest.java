@@ -84,6 +84,7 @@ class PropertiesTest {
             zab.peers=                           | zab.peers is missing
             zab.observer=true                    | zab.observer=true is set, but zab.id=1 is in zab.peers
             zab.observer=true zab.id= zab.dynamic-membership=false             | but zab.dynamic-membership is false
+            2=127.0.0.1:2                        | zab.peers lacks the ids [2]
             zab.peers=localhost:7400             | zab.peers: "localhost:7400"
             zab.peers=${UNDEFINED_PEERS}         | zab.peers
             zab.data-dir=                        | zab.data-dir is missing

@@ -29,7 +29,7 @@ public final class NodeSettings {
     private final CoordinationOptions recipes;
     private final Duration startupTimeout;
     private final boolean standalone;
-    private @Nullable Path dataDir;
+    private final @Nullable Path dataDir;
     private @Nullable BackupPlan backups;
 
     /**
@@ -42,6 +42,7 @@ public final class NodeSettings {
         this.builder = builder.settingNames(values::replaceOptions);
         this.network = network;
         this.recipes = recipeOptions(values);
+        this.dataDir = values.path(Key.DATA_DIR).orElse(null);
         this.standalone = values.flag(Key.STANDALONE, false);
         this.startupTimeout = values.duration(Key.STARTUP_TIMEOUT).orElse(Duration.ZERO);
         if (startupTimeout.isNegative()) {
@@ -178,14 +179,20 @@ public final class NodeSettings {
         } else if (!values.has(Key.DYNAMIC_MEMBERSHIP)) {
             builder.preferDynamicMembership();
         }
+        boolean joinOnly = values.flag(Key.JOIN_ONLY, false);
+        boolean wrapped = values.checkWrappedPeers(!observer && !joinOnly && !values.has(Key.CLUSTER_ID) && !hasData());
         if (values.flag(Key.FOLLOW_PEERS, false)) {
-            builder.followPeers();
+            if (wrapped) {
+                builder.dynamicMembership();
+            } else {
+                builder.followPeers();
+            }
             if (!values.flag(Key.DYNAMIC_MEMBERSHIP, true)) {
                 values.report(Key.FOLLOW_PEERS + " is true, but " + Key.DYNAMIC_MEMBERSHIP
                         + " is false. Remove one of the two");
             }
         }
-        if (values.flag(Key.JOIN_ONLY, false)) {
+        if (joinOnly || wrapped) {
             builder.joinOnly();
         }
         values.text(Key.CLUSTER_ID).ifPresent(builder::clusterId);
@@ -208,6 +215,10 @@ public final class NodeSettings {
         }
     }
 
+    private boolean hasData() {
+        return dataDir != null && Files.exists(dataDir.resolve("identity"));
+    }
+
     private void require(Key key, String advice) {
         if (!values.has(key) && key.launchers().contains(values.launcher())) {
             values.report(key + " is missing. " + advice);
@@ -220,11 +231,10 @@ public final class NodeSettings {
         } else {
             require(Key.DATA_DIR, "Give this node its own directory on a local disk");
         }
-        dataDir = values.path(Key.DATA_DIR).orElse(null);
         if (dataDir != null) {
             builder.dataDir(dataDir);
         }
-        values.checkHiddenNames(dataDir != null && Files.exists(dataDir.resolve("identity")));
+        values.checkHiddenNames(hasData());
         values.textOrEmpty(Key.CLUSTER).ifPresent(builder::cluster);
         values.duration(Key.BOOTSTRAP_WAIT).ifPresent(builder::bootstrapWait);
         values.integer(Key.PRIORITY).ifPresent(builder::priority);

@@ -52,6 +52,7 @@ public final class Values {
     private final Set<Key> defaulted = EnumSet.noneOf(Key.class);
     private final List<String> problems = new ArrayList<>();
     private final List<String> hiddenNames = new ArrayList<>();
+    private final StrayPeers strayPeers = new StrayPeers();
     private final Launcher launcher;
     private Function<Key, String> names = Key::toString;
 
@@ -79,6 +80,8 @@ public final class Values {
                 add(name, value.strip(), found, peers);
             } else if (isSetting(TypedText.unquote(name), value)) {
                 hiddenNames.add(TypedText.printable(TypedText.unquote(name)));
+            } else {
+                inspectForeign(name, value);
             }
         });
         if (!peers.isEmpty()) {
@@ -97,6 +100,27 @@ public final class Values {
             }
         });
         return this;
+    }
+
+    /** Examines a property that is not zab's, because it may be the rest of a wrapped peer list. */
+    public void inspectForeign(String name, String value) {
+        strayPeers.inspect(name, value);
+    }
+
+    /** Returns whether the peer list has lost a line. That is an error for a {@code founder}, and otherwise a warning. */
+    boolean checkWrappedPeers(boolean founder) {
+        var missing = strayPeers.missingFrom(text(Key.PEERS).orElse(""));
+        if (missing.isEmpty() || !has(Key.PEERS)) {
+            return false;
+        }
+        String problem = Key.PEERS + " lacks the ids " + missing + ", which begin lines of their own. Write the list on"
+                + " one line, or end each line but the last with a backslash";
+        if (founder) {
+            report(problem);
+        } else {
+            LOG.warn("{}. Until then, this node creates no cluster, and its list changes no voters", problem);
+        }
+        return true;
     }
 
     private void add(String name, String value, Map<Key, String> found, Map<Integer, String> peers) {
