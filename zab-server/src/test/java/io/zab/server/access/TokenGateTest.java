@@ -20,7 +20,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.yaml.snakeyaml.Yaml;
 
 /** Puts the gate, with a node's table of routes, before a handler that accepts everything. */
 @Tag("integration")
@@ -146,6 +149,21 @@ class TokenGateTest {
         assertThat(routes.table())
                 .allMatch(route ->
                         cases().anyMatch(one -> one.method().equals(route.method()) && route.matches(one.path())));
+    }
+
+    @Test
+    void openApiFileHasExactlyTheRoutesAndTheirRights() throws IOException {
+        Map<String, Map<String, Map<String, Map<String, Object>>>> file =
+                new Yaml().load(Files.readString(Path.of("../docs/reference/openapi.yaml")));
+        List<String> described = new ArrayList<>();
+        file.get("paths")
+                .forEach((path, methods) -> methods.forEach(
+                        (method, operation) -> described.add(method + " " + path + " " + operation.get("x-right"))));
+
+        assertThat(routes.table())
+                .filteredOn(route -> !route.path().matches("/|/live/.*"))
+                .map(route -> (route.method() + " " + route.path() + " " + route.need()).toLowerCase(Locale.ROOT))
+                .containsExactlyInAnyOrderElementsOf(described);
     }
 
     @Test
