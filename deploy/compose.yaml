@@ -72,6 +72,8 @@ services:
       <<: *cluster
       ZAB_OBSERVER: "true"
       ZAB_NAMESPACE: billing
+      # Each replica holds the whole state. By default, the heap is only a quarter of mem_limit.
+      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
     secrets: [zab.key]
     stop_grace_period: 90s
     deploy:

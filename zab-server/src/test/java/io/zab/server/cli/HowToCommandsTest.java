@@ -1,67 +1,100 @@
 package io.zab.server.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.zab.Backups;
+import io.zab.Codec;
+import io.zab.embedded.Zab;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.server.http.RawClient;
+import io.zab.server.recipes.ConsoleData;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the command lines of the how-to pages on scaling and recovery, as it reads them from the pages. */
+/** Follows the operator's pages: applies their settings, runs their commands and compares the output. */
 @Tag("long")
-@Timeout(300)
+@Timeout(600)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the pages show Unix paths")
 class HowToCommandsTest {
     @TempDir
     Path directory;
 
     @Test
-    void observersServeWritesAndReads() throws Exception {
-        try (LocalShell shell = new LocalShell(directory)) {
-            List<String> outputs = shell.script(LocalShell.commandsOf("scale-out.md"));
-
-            assertThat(outputs.get(1)).isEqualTo("hello\n");
-            assertThat(outputs.get(2)).containsPattern("observers  [0-9]{5},[0-9]{5}\n");
+    void clusterIsInstalledOperatedAndRestored() throws Exception {
+        try (DocumentedServers servers = new DocumentedServers(directory)) {
+            servers.followPage("operate/install.md");
+            servers.followPage("reference/cli.md");
+            servers.followPage("reference/http-api.md");
+            servers.followPage("operate/bad-release.md");
+            servers.followPage("operate/operate.md");
+            Properties settings = servers.serviceSettings("develop/share-a-cluster.md");
+            settings.setProperty("zab.startup-timeout", "60s");
+            settings.setProperty("zab.timeouts.follower", "5s");
+            try (Zab zab = Zab.start(settings)) {
+                runBillingService(zab);
+                servers.followPage("develop/share-a-cluster.md");
+                servers.followPage("operate/scale-out.md");
+                servers.followPage("operate/troubleshoot.md");
+                servers.followPage("operate/console.md");
+                servers.systemctl(4, "stop");
+            }
+            servers.followPage("operate/recover.md");
+            servers.expect(3, "zab config get billing:limit", "100");
         }
     }
 
     @Test
-    void clusterGrowsReplacesItsFounderAndShrinks() throws Exception {
-        try (LocalShell shell = new LocalShell(directory)) {
-            List<String> outputs = shell.script(LocalShell.commandsOf("change-voters.md"));
+    void clusterGrowsShrinksAndReplacesAMachine() throws Exception {
+        String page = "operate/change-voters.md";
+        try (DocumentedServers servers = new DocumentedServers(directory)) {
+            servers.edit(1, "zab.peers=1=zab-1:7400");
+            servers.systemctl(1, "start");
+            servers.expect(1, "zab put greeting hello", "1:1");
 
-            assertThat(outputs.get(1)).contains("voters     1,2,3\n");
-            assertThat(outputs.get(2)).contains("voters     2,3,4\n", "Stop each removed node");
-            assertThat(outputs.get(3)).contains("voters     2\n");
-            assertThat(outputs.get(4)).isEqualTo("hello\n");
+            servers.followSection(page, "Grow from one voter to three");
+            // The other sections assume voters that were started with the list of three.
+            servers.systemctl(1, "restart");
+            servers.followSection(page, "Grow from three voters to five");
+            servers.followSection(page, "Shrink, or remove the leader");
+            servers.followSection(page, "Replace a machine");
 
-            // The downgrade that the page describes.
-            shell.node("--dynamic=false --id 2 --cluster 2=127.0.0.1:7402 --data voters/2 --http 8082");
-            shell.json("put greeting again --server 8082");
-            assertThat(shell.json("members --server 8082")).containsEntry("level", 1L);
+            // The two rolling restarts that disable dynamic membership.
+            for (String setting : List.of("", "zab.dynamic-membership=false")) {
+                for (int id : List.of(1, 2, 6)) {
+                    servers.edit(id, setting);
+                    servers.systemctl(id, "restart");
+                    servers.expect(id, "zab get greeting", "hello");
+                }
+            }
+            servers.expect(6, "zab members", "...level 1...");
         }
     }
 
-    @Test
-    void restoredClusterGrowsToThreeVoters() throws Exception {
-        List<String> lines = LocalShell.commandsOf("recover.md");
-        try (LocalShell shell = new LocalShell(directory)) {
-            shell.node("--id 3 --cluster 3=127.0.0.1:7403 --data data/3 --http 8081");
-            shell.json("put greeting hello --server 8081");
-            shell.script(lines.subList(0, 1));
-            shell.stopAll();
-            String zxid = Backups.verify(directory.resolve("monday.backup")).toString();
+    /** Leaves what the pages examine: waiting messages, a dead letter, a failed job and a held lock. */
+    private static void runBillingService(Zab zab) throws Exception {
+        zab.queue("orders", Codec.strings()).offer("bill 1042").get();
+        Coordination shipping = zab.inNamespace("shipping");
+        shipping.queue("orders", Codec.strings()).offer("ship 1042").get();
 
-            List<String> outputs = shell.script(lines.stream()
-                    .skip(1)
-                    .map(line -> line.replace("7:1234", zxid))
-                    .toList());
-
-            assertThat(outputs.get(1)).contains("node --id 1").endsWith("members --add 2,3\n");
-            assertThat(outputs.get(2)).contains("voters     1,2,3\n");
-            assertThat(shell.json("get greeting --server 8083")).containsEntry("value", "hello");
+        WorkQueue<String> mails =
+                ConsoleData.bury(zab.coordination(), "mails", Codec.strings(), List.of("welcome ada"), "SMTP timeout");
+        for (int i = 0; i < 3; i++) {
+            mails.offer("reminder").get();
         }
+        zab.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {
+            throw new IOException("disk full");
+        });
+        RawClient.await(
+                "the job exists", () -> zab.jobControl("report").status().join().isPresent());
+        zab.jobControl("report").trigger().get();
+        zab.lock("ledger").acquireBlocking();
     }
 }

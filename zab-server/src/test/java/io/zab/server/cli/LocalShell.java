@@ -6,7 +6,6 @@ import io.zab.server.http.RawClient;
 import io.zab.server.json.JsonReader;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,8 +21,6 @@ import java.util.regex.Pattern;
  */
 final class LocalShell implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("(?<=^|,|127\\.0\\.0\\.1:)(74|80)[0-9]{2}(?=,|$)");
-    private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\R(.*?)```", Pattern.DOTALL);
-    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z0-9]+|!)");
     private static final List<String> PATH_OPTIONS = List.of(
             "--data",
             "--out",
@@ -80,47 +77,22 @@ final class LocalShell implements AutoCloseable {
         return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());
     }
 
-    /** Returns the lines of the code blocks without a language on a page in {@code docs/operate}. */
-    static List<String> commandsOf(String page) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("../docs/operate", page)))
-                .results()
-                .filter(block -> block.group(1).isEmpty())
-                .flatMap(block -> block.group(2).lines())
-                .toList();
-    }
-
-    /**
-     * Runs shell lines: assignments, {@code kill}, and commands of the jar, which must succeed.
-     *
-     * @return the output of the commands that ran in the foreground
-     */
-    List<String> script(List<String> lines) throws Exception {
-        Map<String, String> variables = new HashMap<>();
-        List<String> outputs = new ArrayList<>();
-        for (String written : lines) {
-            variables.put("!", "" + (started.size() - 1));
-            String line = VARIABLE.matcher(written).replaceAll(name -> variables.get(name.group(1)));
+    /** Runs {@code zab} commands, which must succeed. A line that ends with an ampersand starts a node. */
+    void script(List<String> lines) throws Exception {
+        for (String line : lines) {
             String command = line.replaceFirst("^zab ", "");
-            if (line.matches("[A-Z0-9]+=.*")) {
-                String[] assignment = line.split("=", 2);
-                variables.put(assignment[0], assignment[1].replace("\"", ""));
-            } else if (line.startsWith("kill ")) {
-                for (String index : line.substring("kill ".length()).split(" ")) {
-                    started.get(Integer.parseInt(index)).stop();
-                }
-            } else if (command.startsWith("node ") && command.endsWith(" &")) {
-                node(command.substring("node ".length(), command.length() - " &".length()));
+            if (command.endsWith(" &")) {
+                start(command.replaceFirst(" &$", ""), "://");
             } else {
-                outputs.add(run(0, command).out());
+                run(0, command);
             }
         }
-        return outputs;
     }
 
     private String[] words(String line) {
         String[] words = line.split(" +");
         for (int i = 1; i < words.length; i++) {
-            words[i] = PATH_OPTIONS.contains(words[i - 1])
+            words[i] = PATH_OPTIONS.contains(words[i - 1]) && !words[0].equals("repair")
                     ? directory.resolve(words[i]).toString()
                     : PORT.matcher(words[i]).replaceAll(match -> "" + port(Integer.parseInt(match.group())));
         }

@@ -87,13 +87,15 @@ class DeploymentFilesTest {
             }
             environments.add(localize(id, (Map<?, ?>) at(service, "environment")));
         }
+        assertThat(environments.get(SERVICE - 1).get("JAVA_TOOL_OPTIONS"))
+                .contains(find("ENV ZAB_JAVA_OPTS=(.*)", DOCKERFILE));
         List<String> check = list(compose, "services/zab-1/healthcheck/test").stream()
                 .skip(1)
                 .map(word -> addresses(1, word.toString()))
                 .toList();
 
         zab.start(Map.of(), check).expect(1);
-        runContainers(environments, "/health/ready");
+        runContainers(environments, "/health/ready", read("../docs/operate/install.md"));
         zab.start(Map.of(), check).expect(0);
     }
 
@@ -124,11 +126,36 @@ class DeploymentFilesTest {
         }
         Object server = at(objects, "StatefulSet zab/spec/template/spec/containers/0");
 
-        runContainers(environments, at(server, "readinessProbe/httpGet/path").toString());
+        runContainers(environments, at(server, "readinessProbe/httpGet/path").toString(), page);
         assertThat(status(1, at(server, "livenessProbe/httpGet/path").toString()))
                 .isEqualTo(200);
         assertThat(status(1, at(server, "startupProbe/httpGet/path").toString()))
                 .isEqualTo(200);
+        restoreScheduledBackup(page);
+    }
+
+    /** Runs the restore pod's commands, with each mount replaced by the directory that stands for its claim. */
+    private void restoreScheduledBackup(String page) throws Exception {
+        Object pod = at(new Yaml().load(find("(?s)---(.*)", read("kubernetes/restore.yaml"))), "spec");
+        Map<String, String> claims = Map.of("backups-zab-1", "1/backups", "restored-zab-1", "restored");
+        Map<Object, String> volumes = new HashMap<>();
+        for (Object volume : list(pod, "volumes")) {
+            volumes.put(
+                    at(volume, "name"),
+                    claims.get(at(volume, "persistentVolumeClaim/claimName").toString()));
+        }
+        String commands = page.replace(" /", " unmounted/");
+        for (Object mount : list(pod, "containers/0/volumeMounts")) {
+            commands = commands.replace("unmounted" + at(mount, "mountPath"), volumes.get(at(mount, "name")));
+        }
+        String listing =
+                zab.sh(0, "until " + find("zab-restore -- (find .*)", commands) + " | grep .; do sleep 1; done");
+        commands = commands.replace("FILE", find("(.*[.]backup)", listing));
+        String zxid = find("up to (\\S+),", zab.sh(0, find("zab-restore -- (zab check-backup .*)", commands)));
+
+        zab.sh(0, find("zab-restore -- (zab restore .*)", commands).replace("7:1234", zxid));
+
+        assertThat(directory.resolve("restored/zab/identity")).exists();
     }
 
     @Test
@@ -138,11 +165,18 @@ class DeploymentFilesTest {
         List<Installation.Run> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             mount(id, "/etc/zab", "secrets/zab.key");
-            Files.writeString(
-                    directory.resolve(id + "/etc/zab/zab.properties"),
-                    addresses(id, sample).replace("=/", "=" + id + "/") + "zab.id=" + id);
+            String settings = sample.replace("8081", "" + ports.get(2 + id)).replace("=/", "=" + id + "/");
+            StringBuilder hosts = new StringBuilder();
+            for (int peer = 1; peer <= 3; peer++) {
+                settings = settings.replace(peer + ":7400", peer + ":" + ports.get(peer - 1));
+                // Debian resolves a machine's own name to an address at which the others do not reach it.
+                hosts.append((peer == id ? "127.0.1.1" : "127.0.0.1") + " zab-" + peer + "\n");
+            }
+            Files.writeString(directory.resolve(id + "/etc/hosts"), hosts);
+            Files.writeString(directory.resolve(id + "/etc/zab/zab.properties"), settings + "zab.id=" + id);
             String command = find("ExecStart=/opt/zab/bin/(.*)", unit).replace(" /", " " + id + "/");
-            servers.add(zab.start(Map.of(), List.of(command.split(" "))));
+            servers.add(zab.start(
+                    Map.of("ZAB_JAVA_OPTS", "-Djdk.net.hosts.file=" + id + "/etc/hosts"), List.of(command.split(" "))));
         }
         awaitReady(servers, "/health/ready");
 
@@ -189,7 +223,7 @@ class DeploymentFilesTest {
                         Service.class.getName()));
     }
 
-    private void runContainers(List<Map<String, String>> environments, String readiness) throws Exception {
+    private void runContainers(List<Map<String, String>> environments, String readiness, String page) throws Exception {
         List<String> command =
                 new Yaml().load(find("ENTRYPOINT (.*)]", DOCKERFILE) + "," + find("CMD \\[(.*)", DOCKERFILE));
         List<Installation.Run> servers = new ArrayList<>();
@@ -198,7 +232,7 @@ class DeploymentFilesTest {
             servers.add(zab.start(environment, command));
         }
         awaitReady(servers, readiness);
-        String members = addresses(1, find("(zab members .*)", read("../docs/operate/install.md")));
+        String members = addresses(1, find("(zab members .*)", page));
         assertThat(zab.sh(0, members)).containsPattern("voters +1,2,3");
         assertThat(zab.sh(1, members.replaceFirst("--token-file \\S+", ""))).contains("token");
 
