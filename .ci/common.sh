@@ -1,32 +1,43 @@
 # Shared by the scripts in this folder: stages with their times, and the slowest test classes.
 set -euo pipefail
+script=$(realpath "$0")
 cd "$(dirname "$0")/.."
 
 jar=zab-examples/target/zab-examples.jar
+# Marks the end of the last complete build.
+built=zab-examples/target/ci-built
+# Tests that mostly wait for other processes gain nothing from the optimizing JIT compiler.
+quick_jit='-Dtest.jit=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 logs=$(mktemp -d)
 # Each run starts at a random seed. A failing seed prints the command that replays it.
 base=$(($(od -An -N5 -tu8 /dev/urandom)))
+simulate=(java -Xmx2g -XX:+UseParallelGC -jar "$jar" simulate --seed "$base" --threads 2 --dir target/simulate-failures)
 current=
 began=0
 
-# stage NAME: ends the current stage and begins the next.
-stage() {
+end_stage() {
   if [[ -n $current ]]; then
     printf 'ci: %5d s  %s\n' $((SECONDS - began)) "$current" >>"$logs/stages"
   fi
+}
+
+# stage NAME: ends the current stage and begins the next.
+stage() {
+  end_stage
   current=$1
   began=$SECONDS
   printf 'ci: [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
-# skip REASON: marks the current stage as skipped.
-skip() {
-  current="SKIPPED: $current ($1)"
-  echo "ci: $current"
-}
-
 maven() {
   mvn -B --no-transfer-progress "$@" | tee -a "$logs/maven"
+}
+
+# Unlike "mvn clean", it keeps the releases' jars in target/baseline.
+build_afresh() {
+  rm -rf zab-*/target
+  maven "$@"
+  touch "$built"
 }
 
 # Runs tests on the classes that an earlier stage compiled. One module runs at a time, because the tests use real time.
@@ -34,21 +45,32 @@ tests() {
   maven -T1 -Pbenchmarks -Dmaven.compiler.useIncrementalCompilation=false -Dzab.browser.required=true "$@" test
 }
 
+# summarize STATUS
+summarize() {
+  if [[ -s $logs/maven ]]; then
+    echo "ci: the ten slowest test classes:"
+    sed -nE 's/.*Time elapsed: ([0-9.]+) s.* -- in (.*)/\1 \2/p' "$logs/maven" | LC_ALL=C sort -rn |
+      awk 'NR <= 10 { printf "ci: %5d s  %s\n", $1, $2 }'
+  fi
+  echo "ci: the stages:"
+  cat "$logs/stages" 2>/dev/null || true
+  printf 'ci: [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$( (($1 == 0)) && echo passed || echo "FAILED: $current")"
+  rm -rf "$logs"
+}
+
 finish() {
   local status=$? job
   for job in $(jobs -p); do
     kill "$job" 2>/dev/null || true
   done
-  stage "$( ((status == 0)) && echo passed || echo "FAILED: $current")"
-  cat "$logs/stages" || true
-  if [[ -f $logs/maven ]]; then
-    echo "ci: the ten slowest test classes:"
-    sed -nE 's/.*Time elapsed: ([0-9.]+) s.* -- in (.*)/\1 \2/p' "$logs/maven" | LC_ALL=C sort -rn |
-      awk 'NR <= 10 { printf "ci: %5d s  %s\n", $1, $2 }'
-  fi
-  rm -rf "$logs"
+  end_stage
+  summarize "$status"
 }
 trap finish EXIT
+
+has_history() {
+  git cat-file -e "$(sed -n 's/^0.1.0=//p' compatibility/baseline.properties)^{commit}" 2>/dev/null
+}
 
 # Installs the programs that the tests need, and warns if the upgrade tests cannot run.
 prepare() {
@@ -61,14 +83,7 @@ prepare() {
     "${apt[@]}" update
     "${apt[@]}" install -y --no-install-recommends chromium chromium-driver fonts-dejavu-core openssl
   fi
-  first=$(sed -n 's/^0.1.0=//p' compatibility/baseline.properties)
-  if ! git cat-file -e "$first^{commit}" 2>/dev/null; then
-    echo "ci: WARNING: this checkout lacks the release commit $first, so upgrade tests are skipped" >&2
+  if ! has_history; then
+    echo "ci: WARNING: this checkout lacks the releases' commits, so upgrade tests are skipped" >&2
   fi
-}
-
-# simulate SEEDS
-simulate() {
-  stage "$1 fresh seeds with one to seven peers"
-  java -Xmx2g -XX:+UseParallelGC -jar "$jar" simulate --seed "$base" --seeds "$1" --threads 2 --dir target/simulate-failures
 }
