@@ -35,13 +35,15 @@ public final class ZkServer {
 
     private final ZkMount server;
     private final int payloadBytes;
+    private final long treeBytesMax;
     private final Mount<?, ?, ?> mount;
     private final OptionalLong importSourceZxid;
 
-    ZkServer(ZkMount server, int payloadBytes, OptionalLong importSourceZxid) {
+    ZkServer(ZkMount server, int payloadBytes, long treeBytesMax, OptionalLong importSourceZxid) {
         this.importSourceZxid = importSourceZxid;
         this.server = server;
         this.payloadBytes = payloadBytes;
+        this.treeBytesMax = treeBytesMax;
         this.mount = server.mount();
     }
 
@@ -58,6 +60,11 @@ public final class ZkServer {
     /** Returns the value for the node's {@code payloadBytesAtLeast} that fits this server's requests and its import. */
     public int payloadBytes() {
         return payloadBytes;
+    }
+
+    /** Returns this node's limit for {@link ZkStatus#treeBytes}. See {@link ZkServerBuilder#treeBytesMax}. */
+    public long treeBytesMax() {
+        return treeBytesMax;
     }
 
     /** Returns the source's last zxid in the file of {@link ZkServerBuilder#importTree}, also before the node starts. */

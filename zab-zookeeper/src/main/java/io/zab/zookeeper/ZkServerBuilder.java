@@ -173,6 +173,7 @@ public final class ZkServerBuilder {
 
     /**
      * Limits the estimated heap of the tree. A write through this node that would exceed it gets {@code SystemError}.
+     * Small writes that create ephemeral or container nodes may exceed it by 1/32, so that locks keep working.
      * The default is a third of the heap. Every node holds the whole tree, so set it if the nodes' heaps differ.
      */
     public ZkServerBuilder treeBytesMax(long bytes) {
@@ -398,7 +399,10 @@ public final class ZkServerBuilder {
                 reportedSettings,
                 tree);
         return new ZkServer(
-                server, payloadBytes, tree == null ? OptionalLong.empty() : OptionalLong.of(tree.sourceZxid()));
+                server,
+                payloadBytes,
+                treeBytes,
+                tree == null ? OptionalLong.empty() : OptionalLong.of(tree.sourceZxid()));
     }
 
     private int usableRequestBytes() {

@@ -88,7 +88,7 @@ final class ZookeeperServeCommand extends ServingCommand {
     @CommandLine.Option(
             names = "--tree-max",
             paramLabel = "SIZE",
-            description = "The most heap for the tree, such as 2GB. Default: a third of the heap")
+            description = "The most heap for the tree, such as 2GB. Default: three quarters of the heap, less 32 MiB")
     @Nullable
     String treeMax;
 
@@ -97,7 +97,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             paramLabel = "SIZE",
             description =
                     "The most heap for the clients' requests, replies and watches. Default: an eighth of the heap,"
-                            + " plus what the tree leaves of its third")
+                            + " plus what the tree leaves of a third")
     @Nullable
     String clientMemoryMax;
 

@@ -19,6 +19,7 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
     static final String REQUEST_KEY = "jute.maxbuffer";
 
     static final int REQUEST_BYTES = 0xfffff;
+    private static final long FIXED_HEAP_BYTES = 32 << 20;
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
 
     static Limits read(Settings settings, long tickMillis, List<String> warnings) {
@@ -69,6 +70,15 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
         return silence.compareTo(defaults.followerTimeout()) <= 0
                 ? defaults
                 : new Timeouts(defaults.heartbeat(), silence, silence.minus(defaults.heartbeat()));
+    }
+
+    /**
+     * Returns the limit of a tree that shares the heap with no application. The rest is for the connections, the node's
+     * buffers and the garbage collector.
+     */
+    long treeBytesMax(long heapBytes) {
+        long largeWrites = 2 * Math.min(Math.max(0, requestBytes - REQUEST_BYTES), heapBytes / 16);
+        return Math.max(heapBytes / 3, heapBytes / 4 * 3 - FIXED_HEAP_BYTES - largeWrites);
     }
 
     Duration syncTimeout() {

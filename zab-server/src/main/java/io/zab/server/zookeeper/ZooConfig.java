@@ -234,6 +234,7 @@ public final class ZooConfig {
                 .reapInterval(reapInterval)
                 .failOverWithinSessions(true)
                 .requestBytesMax(limits.requestBytes())
+                .treeBytesMax(limits.treeBytesMax(Runtime.getRuntime().maxMemory()))
                 .reportedSettings(limits.reported(nodeDir(), ensemble.standalone()))
                 .connectionsPerAddressMax(connectionsPerAddress)
                 .connectionsPerPortMax(connectionsPerPort)

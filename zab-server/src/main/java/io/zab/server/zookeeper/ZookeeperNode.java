@@ -93,7 +93,7 @@ public final class ZookeeperNode implements AutoCloseable {
     private static ZabNodeBuilder sized(ZabNodeBuilder builder, int payloadBytes) {
         long largeWrites = PAYLOAD_COPIES * (payloadBytes - ZkServer.PAYLOAD_BYTES);
         return builder.payloadBytesAtLeast(payloadBytes)
-                // The tree and the connections may take almost half of the heap, and a snapshot keeps old nodes alive.
+                // The tree and the connections may take most of the heap, and a snapshot keeps old nodes alive.
                 .memoryBudget(largeWrites
                         + Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
     }

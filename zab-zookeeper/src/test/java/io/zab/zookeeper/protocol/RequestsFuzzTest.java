@@ -121,7 +121,7 @@ class RequestsFuzzTest implements FuzzTarget {
                     status.outstandingRequests()
                 })
                 .containsOnly(0);
-        assertThat(status.treeBytes()).isLessThanOrEqualTo(TREE_BYTES_MAX);
+        assertThat(status.treeBytes()).isLessThanOrEqualTo(TREE_BYTES_MAX + TREE_BYTES_MAX / 32);
         StateChecks.checkSnapshot(server.machine.state());
         return clients.stream()
                 .flatMap(client -> client.frames.stream())

@@ -21,6 +21,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -82,6 +83,39 @@ class TreeRulesTest {
         client.succeed(setData("/a", free));
         client.succeed(delete("/a"));
         assertThat(tree().isEmpty()).isTrue();
+    }
+
+    @Test
+    void fullTreeKeepsALimitedReserveForLocks() {
+        LoneServer large = new LoneServer(320_000);
+        LoneServer.Client locker = large.connect();
+        locker.succeed(create("/a", null, OPEN, 0));
+        locker.succeed(setData("/a", (int) (320_000 - large.frontend.status().treeBytes())));
+        assertThat(List.of(create("/plain", null, OPEN, 0), create("/large", new byte[5000], OPEN, 1)))
+                .allMatch(call -> locker.errorOf(call) == ErrorCode.SYSTEM_ERROR.code());
+
+        locker.succeed(Call.of(OpCode.createContainer, new CreateRequest("/locks", null, OPEN, 4)));
+        locker.succeed(Call.multi(OpCode.multi, List.of(create("/leader", null, OPEN, 1), setData("/locks", 1))));
+        for (int i = 0; i < 100; i++) {
+            locker.call(create("/locks/lock-", null, OPEN, 3));
+        }
+
+        assertThat(large.machine.state().tree().find("/leader")).isNotNull();
+        assertThat(large.frontend.status().treeBytes()).isBetween(329_000L, 330_000L);
+    }
+
+    @Test
+    void dataThatIsHeldInPartsSurvivesASnapshot() throws IOException {
+        for (int length : new int[] {16_384, 16_385, 32_768, 100_001}) {
+            byte[] data = new byte[length];
+            new Random(length).nextBytes(data);
+            Tree tree = Tree.INITIAL.put("/a", ZNode.of(data, Acl.OPEN, ZNode.PERSISTENT, 0, 0, 0, 0, 0, 0, 0, 0));
+
+            State restored =
+                    StateChecks.checkSnapshot(new State(1, tree, State.INITIAL.sessions(), State.INITIAL.imports()));
+
+            assertThat(restored.tree().find("/a").data()).isEqualTo(data);
+        }
     }
 
     @Test

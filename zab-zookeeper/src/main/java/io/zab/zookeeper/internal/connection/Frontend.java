@@ -31,6 +31,7 @@ public final class Frontend {
     private final ClientMemory memory = new ClientMemory(this, watches);
     private final LowDisk lowDisk = new LowDisk(this);
     private final SessionOwner owner;
+    private final TreeLimit treeLimit;
     private final Turns turns;
     private final Listings listings;
     private final Reads reads;
@@ -46,6 +47,7 @@ public final class Frontend {
         this.words = words;
         this.connections = new Connections(settings, watches);
         this.owner = new SessionOwner(host, settings.timing(), settings.peer(), this::onBarrier);
+        this.treeLimit = new TreeLimit(host, settings.treeBytesMax());
         this.turns = new Turns(host);
         this.listings = new Listings(settings.clientBytesMax() / 8);
         this.reads = new Reads(owner::state, watches, listings);
@@ -75,6 +77,7 @@ public final class Frontend {
             caller.beforeApplied(request.sequence());
         }
         owner.setState(applied.state());
+        treeLimit.warnIfNear(applied.state().tree().index().bytes());
         for (Change change : applied.changes()) {
             watches.fire(change, applied.state().zxid());
             memory.enforceLimit();
@@ -288,6 +291,10 @@ public final class Frontend {
 
     Handshakes handshakes() {
         return handshakes;
+    }
+
+    TreeLimit treeLimit() {
+        return treeLimit;
     }
 
     Turns turns() {

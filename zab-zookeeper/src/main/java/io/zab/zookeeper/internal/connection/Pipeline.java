@@ -273,7 +273,7 @@ final class Pipeline {
                 session.id(),
                 session.generation(),
                 pending.sequence,
-                server.settings().treeBytesMax(),
+                server.treeLimit().bytesMaxFor(request, body.remaining()),
                 logins.encoded(),
                 opCode,
                 body);

@@ -84,7 +84,7 @@ final class Reads {
         if (request instanceof Request.GetData get) {
             ZNode node = readable(tree, get.path(), access);
             watchIf(get.watch(), connection, get.path(), Watches.DATA);
-            return out -> node.writeStat(out.writeBuffer(node.data()));
+            return out -> node.writeStat(node.writeData(out));
         } else if (request instanceof Request.Exists exists) {
             return exists(tree, exists, connection, access);
         } else if (request instanceof Request.GetChildren get) {

@@ -74,6 +74,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
     private final Map<String, Object> reportedSettings;
     private final @Nullable TreeFile toImport;
     private final ZkStateMachine machine = new ZkStateMachine();
+    private final OpenSnapshots snapshots = new OpenSnapshots();
     private volatile @Nullable MountHost host;
     private volatile @Nullable ServerLoop loop;
     private volatile @Nullable Ports ports;
@@ -118,12 +119,13 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
         if (running != null) {
             running.inbox().addApplied(applied, record.remaining());
         }
+        snapshots.onApplied(before.tree(), applied.changes());
         return applied.reply().error();
     }
 
     @Override
     public Snapshot snapshot() {
-        return machine.state()::writeTo;
+        return snapshots.of(machine.state());
     }
 
     /** The log decides the snapshot's format, so all releases write the same bytes. Raise the version if that changes. */
@@ -136,6 +138,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
     public void restore(DataInputStream in) throws IOException {
         ServerLoop running = loop;
         if (running != null && machine.state().zxid() != 0) {
+            snapshots.beforeRestore(machine.state().tree());
             running.inbox().addReset(machine.dropNodes());
             // The answer shows that the server's thread has let go of the old tree too.
             running.ask(Frontend::state);
@@ -156,6 +159,7 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
         Importer importing =
                 toImport == null ? null : new Importer(toImport, started, machine::state, name + "-import");
         host = started;
+        snapshots.fit(Runtime.getRuntime().maxMemory(), settings.treeBytesMax());
         Reports source =
                 new Reports(started, settings, reportedSettings, secure -> secure ? secureAddress() : plainAddress());
         reports = source;

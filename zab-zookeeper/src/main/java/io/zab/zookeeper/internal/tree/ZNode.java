@@ -22,7 +22,9 @@ public final class ZNode {
     private static final int INDEX_BYTES = 100;
     private static final PersistentMap<String, ZNode> NO_CHILDREN = PersistentMap.empty();
 
-    private final byte @Nullable [] data;
+    /** See {@link NodeData}. */
+    private final @Nullable Object data;
+
     private final Acl acl;
     private final long lifetime;
     private final long czxid;
@@ -37,7 +39,7 @@ public final class ZNode {
     private final PersistentMap<String, ZNode> children;
 
     private ZNode(
-            byte @Nullable [] data,
+            @Nullable Object data,
             Acl acl,
             long lifetime,
             long czxid,
@@ -79,7 +81,7 @@ public final class ZNode {
             int aversion,
             int childrenCreated) {
         return new ZNode(
-                data,
+                NodeData.pack(data),
                 acl,
                 lifetime,
                 czxid,
@@ -116,7 +118,7 @@ public final class ZNode {
 
     /** Writes everything but the ACL and the children, for snapshots and imports. */
     public void writeFields(JuteWriter out) {
-        out.writeBuffer(data).writeLong(lifetime);
+        writeData(out).writeLong(lifetime);
         out.writeLong(czxid).writeLong(ctime).writeLong(mzxid).writeLong(mtime).writeLong(pzxid);
         out.writeInt(version).writeInt(aversion).writeInt(childrenCreated);
     }
@@ -130,11 +132,15 @@ public final class ZNode {
     }
 
     public byte @Nullable [] data() {
-        return data;
+        return NodeData.unpack(data);
+    }
+
+    public JuteWriter writeData(JuteWriter out) {
+        return NodeData.write(data, out);
     }
 
     public int dataLength() {
-        return data == null ? 0 : data.length;
+        return NodeData.length(data);
     }
 
     public Acl acl() {
@@ -214,7 +220,7 @@ public final class ZNode {
 
     ZNode withData(byte @Nullable [] newData, long zxid, long time) {
         return new ZNode(
-                newData,
+                NodeData.pack(newData),
                 acl,
                 lifetime,
                 czxid,

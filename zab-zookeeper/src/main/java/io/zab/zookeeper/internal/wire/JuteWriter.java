@@ -110,6 +110,15 @@ public final class JuteWriter {
         return this;
     }
 
+    /** Writes several arrays without a length, and grows at most once. */
+    public JuteWriter writeParts(byte[][] parts) {
+        reserve(Arrays.stream(parts).mapToInt(part -> part.length).sum());
+        for (byte[] part : parts) {
+            writeRaw(part);
+        }
+        return this;
+    }
+
     public JuteWriter writeBuffer(byte @Nullable [] value) {
         return value == null ? writeInt(-1) : writeInt(value.length).writeRaw(value);
     }
