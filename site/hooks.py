@@ -65,6 +65,9 @@ def add_folder(files, config, prefix, folder):
 
 def on_page_markdown(markdown, page, config, files):
     here = page.file.src_uri
+    if here.startswith(("docs/internals/", "zab-", "CHANGELOG", "CONTRIBUTING")):
+        # A search lists the pages for users first.
+        page.meta["search"] = {"boost": 0.1}
 
     def link_file(link):
         path = resolve(here, link[2])
