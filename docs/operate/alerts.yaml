@@ -53,6 +53,8 @@ groups:
       - alert: ZabHttpCertificateExpiring
         expr: zab_http_certificate_expiry_seconds - time() < 7 * 86400 or zab_http_reload_failed == 1
         for: 10m
+      - alert: ZabZookeeperTreeNearlyFull
+        expr: max by(zab_cluster) (zab_zookeeper_tree_bytes / zab_zookeeper_tree_limit_bytes) > 0.8
       - alert: ZabZookeeperCertificateExpiring
         expr: zab_zookeeper_certificate_expiry_seconds - time() < 7 * 86400
         for: 10m

@@ -58,6 +58,8 @@ public final class ZkMetrics implements MeterBinder, AutoCloseable {
         meters.gauge("zab.zookeeper.nodes", "Nodes in the tree", () -> status().nodes());
         meters.gauge("zab.zookeeper.nodes.ephemeral", "Ephemeral nodes in the tree", () -> status().ephemeralNodes());
         meters.gauge("zab.zookeeper.tree", BaseUnits.BYTES, "Estimated heap of the tree", () -> status().treeBytes());
+        meters.gauge(
+                "zab.zookeeper.tree.limit", BaseUnits.BYTES, "This node's limit for the tree", server::treeBytesMax);
         meters.gauge("zab.zookeeper.sessions", "Open sessions in the cluster", () -> status().sessions());
         meters.gauge("zab.zookeeper.sessions.local", "Sessions that this node times", () -> status().localSessions());
         meters.gauge("zab.zookeeper.connections", "This node's client connections", () -> status().connections());

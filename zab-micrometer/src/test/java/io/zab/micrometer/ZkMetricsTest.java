@@ -52,6 +52,7 @@ class ZkMetricsTest {
             assertThat(scrape())
                     .containsEntry("serving", 0.0)
                     .containsEntry("nodes", 4.0)
+                    .containsEntry("tree.limit", (double) (Runtime.getRuntime().maxMemory() / 3))
                     .containsEntry("tree", (double) server.status().treeBytes())
                     .containsEntry("packets.sent", 0.0);
         }
