@@ -23,7 +23,7 @@ import org.springframework.util.unit.DataSize;
 @Configuration(proxyBeanMethods = false)
 final class TemplateConfiguration {
     /** The beans that expose the node depend on this one, so it drains after their users end and before the node closes. */
-    static final String BUFFER = "zabSendBuffer";
+    static final String BUFFER = "io.zab.spring.internal.sendBuffer";
 
     @Bean
     ZabTemplate zabQueueTemplate(Coordination coordination, JsonCodecs codecs, SendBuffer buffer, QueueBounds bounds) {
@@ -50,7 +50,7 @@ final class TemplateConfiguration {
         return buffer;
     }
 
-    @Bean
+    @Bean("io.zab.spring.internal.queueBounds")
     QueueBounds zabQueueBounds(ZabProperties properties) {
         Map<String, QueueOptions> byName = new HashMap<>();
         if (properties.queues() != null) {
