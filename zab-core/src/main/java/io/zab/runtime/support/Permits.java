@@ -29,6 +29,7 @@ public final class Permits {
     private final AtomicLong bytes = new AtomicLong();
 
     private final Throttle throttle;
+    private final long withholdNanosMax;
     /** It is not fair, so that the apply thread need not queue behind all woken writers to release permits. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -42,6 +43,7 @@ public final class Permits {
 
     public Permits(int requestsMax, long bytesMax, Duration followerTimeout, LongSupplier clock) {
         this.throttle = new Throttle(followerTimeout, clock);
+        this.withholdNanosMax = followerTimeout.toNanos();
         this.requestsMax = requestsMax;
         this.bytesMax = bytesMax;
     }
@@ -143,7 +145,8 @@ public final class Permits {
     }
 
     /**
-     * Takes a permit, waiting until {@code untilNanos}, a {@link System#nanoTime} value.
+     * Takes a permit, waiting until {@code untilNanos}, a {@link System#nanoTime} value. The throttle withholds it
+     * only for a part of that time, because callers that cannot wait may keep the node above the throttle's limit.
      *
      * @return false on timeout or if the node has closed
      */
@@ -151,15 +154,19 @@ public final class Permits {
         if (tryTake(size, local)) {
             return true;
         }
+        long began = System.nanoTime();
+        long withholdUntil = began + Math.min((untilNanos - began) / 2, withholdNanosMax);
         lock.lockInterruptibly();
         try {
             // Register before checking again, so that any later release sees the waiter.
             waiting.incrementAndGet();
             while (!closed) {
-                if (!isWithheld(local) && tryAcquire(size, local)) {
+                long now = System.nanoTime();
+                boolean withheld = withholdUntil - now > 0 && isWithheld(local);
+                if (!withheld && tryAcquire(size, local)) {
                     return true;
                 }
-                long left = untilNanos - System.nanoTime();
+                long left = (withheld ? withholdUntil : untilNanos) - now;
                 if (left <= 0) {
                     return false;
                 }

@@ -39,6 +39,18 @@ class ThrottleTest {
     }
 
     @Test
+    void waitingCallerIsRefusedOnlyAtTheConfiguredLimit() throws InterruptedException {
+        permits.onUrgent();
+        flood(1, 1_000);
+        for (int i = 1; i < FULL; i++) {
+            assertThat(permits.tryTakeUnthrottled(1, false)).isTrue();
+        }
+        assertThat(permits.tryTake(1, false)).isFalse();
+        assertThat(permits.take(1, false, System.nanoTime() + 20_000_000)).isTrue();
+        assertThat(permits.take(1, false, System.nanoTime() + 20_000_000)).isFalse();
+    }
+
+    @Test
     void burstsOfAMostlyIdleNodeAreAdmittedWholeSoonAfterAStall() {
         permits.onUrgent();
         flood(1, 1_900);
