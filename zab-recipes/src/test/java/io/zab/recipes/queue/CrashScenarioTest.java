@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,38 @@ class CrashScenarioTest {
         cluster.await(take(3, "a").orElseThrow().nack(Duration.ZERO));
 
         assertThat(dead("a")).extracting(DeadLetter::attempts).containsExactly(3);
+    }
+
+    /** Returns a take of node 2 that has its message, and whose record of the delivery is rejected from now on. */
+    private CompletableFuture<Optional<Delivery<String>>> takeThatCannotBegin(Duration wait) {
+        bounds = QueueOptions.defaults().maxAttempts(1);
+        var take = queue(2, "a").take(HOUR, wait);
+        cluster.run();
+        cluster.node(2).rejections = Integer.MAX_VALUE;
+        offer("a", "charge");
+        assertThat(cluster.await(queue(1, "a").stats()).leased()).isOne();
+        return take;
+    }
+
+    private void assertFirstAttemptRemains() {
+        cluster.node(2).rejections = 0;
+        cluster.advance(SECOND);
+        assertThat(take(3, "a").orElseThrow().attempt()).isOne();
+    }
+
+    @Test
+    void takeThatIsCancelledBeforeItsDeliveryIsRecordedUsesUpNoAttempt() {
+        assertThat(takeThatCannotBegin(HOUR).cancel(false)).isTrue();
+        assertFirstAttemptRemains();
+    }
+
+    @Test
+    void takeEndsOnTimeIfItsDeliveryCannotBeRecorded() {
+        var take = takeThatCannotBegin(SECOND.multipliedBy(2));
+        cluster.advance(Duration.ofMillis(2100));
+
+        assertThat(take).isCompletedWithValue(Optional.empty());
+        assertFirstAttemptRemains();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.zab.recipes.SessionLostException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,6 +169,29 @@ public abstract class Wait<T> extends Claim {
         boolean first = !decided;
         decided = true;
         return first;
+    }
+
+    /**
+     * Keeps the caller's timeout while a decided grant needs one more record, which gets at least {@link
+     * #FIRST_ANSWER_NANOS}. Returns the callback for that record's outcome. It does nothing after the timeout.
+     */
+    protected final <R> Consumer<R> withinTimeout(Consumer<R> then, Runnable giveBack) {
+        if (waitNanos == FOREVER || waitNanos <= 0) {
+            return then;
+        }
+        long left = waitNanos - (client.scheduler().now() - startedAt);
+        alarm = client.scheduler().after(Math.max(left, FIRST_ANSWER_NANOS), () -> {
+            alarm = null;
+            giveBack.run();
+            future.decide(() -> future.complete(timedOut()));
+        });
+        return outcome -> {
+            if (alarm != null) {
+                alarm.cancel();
+                alarm = null;
+                then.accept(outcome);
+            }
+        };
     }
 
     /** Has the caller receive a grant. The action must give the grant back if the future is complete already. */

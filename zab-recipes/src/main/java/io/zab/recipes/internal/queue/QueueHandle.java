@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,13 +228,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 if (requests.rejectIfExhausted(id, message)) {
                     continueWaiting();
                 } else if (queues.limits.covers(message)) {
-                    requests.begin(id, message.token(), leaseNanos, begun -> {
+                    Consumer<Boolean> onRecorded = begun -> {
                         if (begun) {
                             deliverGrant(grant);
                         } else {
                             onNotBegun(claim, lease);
                         }
-                    });
+                    };
+                    requests.begin(id, message.token(), leaseNanos, withinTimeout(onRecorded, () -> giveBack(claim)));
                 } else {
                     deliverGrant(grant);
                 }
