@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -68,6 +70,43 @@ class MethodSettingsTest {
                     .containsOnly("bean.run.2", "bean.run.3");
         });
         assertThat(events.queue).isEmpty();
+    }
+
+    record Payments(Events events) {
+        @ZabListener(value = "payments", maxAttempts = "1", countCrashes = "${count}")
+        void handle(String text) {
+            events.add(text);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0", "false, 1"})
+    void crashUsesUpTheOnlyAttemptUnlessCountCrashesIsFalse(String count, int calls) {
+        application().run(context -> {
+            context.getBean(ZabTemplate.class).send("payments", "charge");
+            var queue = context.getBean(Zab.class).queue("payments", Codec.bytes());
+            // A node that closes while it holds a message counts as crashed.
+            assertThat(queue.take(Duration.ofHours(1), Duration.ofMinutes(1)).get())
+                    .isPresent();
+        });
+        application()
+                .withPropertyValues("count=" + count)
+                .withBean(Payments.class, events)
+                .run(context -> {
+                    var queue = context.getBean(Zab.class).queue("payments", Codec.bytes());
+                    await(
+                            "it is handled or dead",
+                            () -> !events.queue.isEmpty() || queue.stats().get().dead() == 1);
+                });
+        assertThat(events.queue).hasSize(calls);
+    }
+
+    @Test
+    void countCrashesMustBeTrueOrFalse() {
+        application()
+                .withPropertyValues("count=no")
+                .withBean(Payments.class, events)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("countCrashes is \"no\""));
     }
 
     interface Work {

@@ -3,8 +3,13 @@ package io.zab.recipes.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
+import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
 import io.zab.recipes.config.ConfigStore;
@@ -20,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class JobScenarioTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
@@ -434,6 +440,31 @@ class JobScenarioTest {
         cluster.await(runner.stop());
         job.advanceTo(37);
         assertThat(job.seconds()).endsWith(36L);
+    }
+
+    @Test
+    void replacedRunnerLogsAnErrorOnlyIfItStaysOpen() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            RunnerClient stopped = job.deploy(1, TEN_SECONDS, DEFAULTS);
+            job.deploy(1, Schedule.every(Duration.ofSeconds(7)), DEFAULTS);
+            cluster.await(stopped.stop());
+            job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
+            job.advanceTo(9);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .filteredOn(line -> line.getLevel().equals(Level.ERROR))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(text -> text.contains("several runners"))
+                .singleElement()
+                .asString()
+                .contains(ScriptedJob.NAME, "every PT7S");
     }
 
     @Test

@@ -19,13 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Logs and snapshots of each mount version keep their meaning. The fixtures must never be regenerated: a change that fails
- * this test needs a new mount version.
+ * Logs and snapshots of each mount version keep their meaning. The fixtures of a released version must never be
+ * regenerated: a change that fails this test needs a new mount version.
  *
  * <p>A fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot
  * after the last one. The records are arbitrary commands of every kind, including malformed ones. Version 3 also has
  * the logs of scenarios with runs that are given back, crashes of consumers and timed offers. Its second fixture
- * has applications, owners of jobs, and a leader's clock that advances, so that holds have grant times.
+ * has applications, owners of jobs, and a leader's clock that advances, so that holds have grant times. Version 4 has
+ * scenarios with delivery limits and owners that lapse.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -41,7 +42,7 @@ class StoredFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000"})
+    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000"})
     void storedLogsReplayToTheirStoredSnapshots(String version, long millisPerRecord) throws IOException {
         try (DataInputStream in = new DataInputStream(
                 new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {
