@@ -33,7 +33,8 @@ run_class() {
 read_config() {
   local lines name value running=
   address=
-  lines=$(run_class io.zab.server.zookeeper.ScriptSettings "$1" "$config") || exit 1
+  # These variables may name an agent whose port the running server holds.
+  lines=$(unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS && run_class io.zab.server.zookeeper.ScriptSettings "$1" "$config") || exit 1
   while IFS= read -r value; do
     name=${value%% *} value=${value#* }
     case $name in

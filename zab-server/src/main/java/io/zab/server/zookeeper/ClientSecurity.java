@@ -1,5 +1,6 @@
 package io.zab.server.zookeeper;
 
+import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.Settings.Setting;
 import io.zab.zookeeper.ZkServerBuilder;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ final class ClientSecurity {
     final List<String> requiredSchemes;
     final boolean skipAcls;
     final boolean audit;
+    final boolean allowFailedSasl;
 
-    private final boolean allowFailedSasl;
     private final String nameRules;
     private final boolean removeHost;
     private final boolean removeRealm;
@@ -24,15 +25,16 @@ final class ClientSecurity {
     ClientSecurity(Settings settings, List<String> warnings) {
         jaas = JaasSection.read(settings, warnings);
         Setting digest = settings.nonEmpty("DigestAuthenticationProvider.superDigest");
-        superDigest = digest == null ? null : digest.value();
+        superDigest = digest != null && isLiteral(digest, warnings) ? digest.value() : null;
         for (Setting user : settings.matching("superUser(\\..*)?|X509AuthenticationProvider\\.superUser")) {
-            if (!user.value().isEmpty()) {
+            if (!user.value().isEmpty() && isLiteral(user, warnings)) {
                 superUsers.add((user.key().startsWith("X509") ? "x509:" : "sasl:") + user.value());
             }
         }
         requiredSchemes = requiredSchemes(settings, jaas, warnings);
         skipAcls = isExactly(settings.get("skipACL"), "yes", warnings);
-        allowFailedSasl = settings.isOn("allowSaslFailedClients");
+        Setting failed = settings.get("allowSaslFailedClients");
+        allowFailedSasl = failed != null && settings.isOn(failed.key()) && isLiteral(failed, warnings);
         audit = settings.isOn("audit.enable");
         Setting rules = settings.get("security.auth_to_local");
         nameRules = rules == null ? "DEFAULT" : rules.value();
@@ -40,6 +42,17 @@ final class ClientSecurity {
         removeRealm = isExactly(settings.get("kerberos.removeRealmFromPrincipal"), "true", warnings);
         // The JDK reads this one.
         var unused = settings.get("java.security.krb5.conf");
+    }
+
+    /** ZooKeeper takes quotes and comments for a part of the value, so such a setting grants nothing there. */
+    private static boolean isLiteral(Setting grant, List<String> warnings) {
+        boolean literal = grant.raw().trim().equals(grant.value());
+        if (!literal) {
+            warnings.add(
+                    Terminal.escape(grant.name())
+                            + " has no effect, as in ZooKeeper. Remove the quotes, comment or invisible characters from its value");
+        }
+        return literal;
     }
 
     /** A more lenient reading than ZooKeeper's would change who has access. */

@@ -20,6 +20,7 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
 
     static final int REQUEST_BYTES = 0xfffff;
     private static final long FIXED_HEAP_BYTES = 32 << 20;
+    private static final int CONNECTIONS_PER_ADDRESS = 60;
     private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
 
     static Limits read(Settings settings, long tickMillis, List<String> warnings) {
@@ -28,6 +29,19 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
                 tickMillis,
                 ticks(settings.nonEmpty("syncLimit")),
                 ticks(settings.nonEmpty("initLimit")));
+    }
+
+    /** Reads {@code maxClientCnxns}. ZooKeeper ignores the system property, so that may only lower the limit. */
+    static int connectionsPerAddress(@Nullable Setting setting, List<String> warnings) {
+        if (setting == null) {
+            return CONNECTIONS_PER_ADDRESS;
+        }
+        int limit = (int) Math.max(0, setting.number(-1, Integer.MAX_VALUE));
+        if (setting.name().startsWith("-D") && (limit == 0 || limit > CONNECTIONS_PER_ADDRESS)) {
+            warnings.add(setting.name() + " has no effect, as in ZooKeeper. Set maxClientCnxns in zoo.cfg");
+            return CONNECTIONS_PER_ADDRESS;
+        }
+        return limit;
     }
 
     /** Reads {@code maxCnxns}. As in ZooKeeper, a negative or malformed value sets no limit. */

@@ -29,12 +29,17 @@ final class PeerHosts {
     /** The tags of DNS names and IP addresses among the subject alternative names. */
     private static final List<Object> HOST_TAGS = List.of(2, 7);
 
+    private static final int SOURCES_MAX = 1024;
+
     private final List<PeerAddress> listed;
     private final boolean reverseLookups;
     private final boolean wildcards;
     private final Map<PeerId, List<String>> aliases = new ConcurrentHashMap<>();
     private final Map<PeerId, List<String>> refused = new ConcurrentHashMap<>();
     private final Map<PeerId, List<String>> reported = new ConcurrentHashMap<>();
+    private final Map<InetAddress, List<String>> sourceNames = new ConcurrentHashMap<>();
+    private final Map<PeerId, InetAddress> refusedSources = new ConcurrentHashMap<>();
+    private volatile List<PeerAddress> lastMembers = List.of();
 
     PeerHosts(List<PeerAddress> listed, boolean reverseLookups, boolean wildcards) {
         this.listed = listed;
@@ -49,6 +54,19 @@ final class PeerHosts {
         }
         refused.put(peer, names);
         return false;
+    }
+
+    /** Returns whether the certificate names the address, its reverse name, or a server's host that has it. */
+    boolean namesSource(X509Certificate certificate, PeerId peer, InetAddress source) {
+        if (matches(namesOf(certificate), sourceNames.getOrDefault(source, List.of(source.getHostAddress())))) {
+            return true;
+        }
+        refusedSources.put(peer, source);
+        return false;
+    }
+
+    boolean isListed(PeerId peer) {
+        return !hostsOf(peer, lastMembers).isEmpty();
     }
 
     /** Returns whether other servers may accept these names for this one, whose entry may be 0.0.0.0. It blocks. */
@@ -66,6 +84,19 @@ final class PeerHosts {
 
     /** Looks up the hosts of refused peers. The {@code members} include voters that were added without a server.N. */
     void refresh(Collection<PeerAddress> members) {
+        lastMembers = List.copyOf(members);
+        if (sourceNames.size() > SOURCES_MAX) {
+            sourceNames.clear();
+        }
+        refusedSources.forEach((peer, source) -> {
+            refusedSources.remove(peer);
+            String address = source.getHostAddress();
+            // Servers may share an address.
+            Stream<String> hosts = Stream.concat(listed.stream(), members.stream())
+                    .map(PeerAddress::host)
+                    .filter(host -> lookUp(host).anyMatch(address::equals));
+            sourceNames.put(source, Stream.concat(lookUp(address), hosts).toList());
+        });
         refused.forEach((peer, names) -> {
             refused.remove(peer);
             List<String> hosts = hostsOf(peer, members).stream()

@@ -9,6 +9,9 @@ import io.zab.server.zookeeper.Settings.Setting;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.SecurityStatus;
 import io.zab.transport.netty.Tls;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +21,16 @@ final class QuorumSecurity {
     private static final String KEYS = "ssl\\.quorum\\.((key|trust)Store\\.(location|password|passwordPath|type)"
             + "|clientAuth|protocol|enabledProtocols|ciphersuites|(clientH|h)ostnameVerification|allowReverseDnsLookup)";
     private static final String VERIFICATION = "ssl.quorum.hostnameVerification";
+    private static final String SOURCE_VERIFICATION = "ssl.quorum.clientHostnameVerification";
     private static final String REMEDY = " Set sslQuorum=true with ssl.quorum.keyStore.location and"
             + " ssl.quorum.trustStore.location, or add --shared-key with a file from keygen, or --tls-cert";
 
     private final Settings settings;
     private final List<String> warnings;
     private final int self;
-    private final boolean standalone;
+    /** Whether TLS replaces a SASL login. An authority also certifies other machines, so trust is not enough. */
+    private final boolean login;
+
     private final boolean sslQuorum;
     private final boolean unified;
     private final boolean fipsMode;
@@ -37,7 +43,6 @@ final class QuorumSecurity {
         this.settings = settings;
         this.warnings = warnings;
         self = ensemble.nodeId();
-        standalone = ensemble.standalone();
         sslQuorum = settings.flag("sslQuorum", false);
         unified = settings.isOn("portUnification");
         fipsMode = settings.get("fips-mode") == null || settings.isOn("fips-mode");
@@ -46,6 +51,44 @@ final class QuorumSecurity {
                 .map(key -> "quorum.auth." + key)
                 .filter(settings::isOn)
                 .toList();
+        login = !saslKeys.isEmpty() && !ensemble.standalone();
+    }
+
+    private List<PeerAddress> servers() {
+        return settings.matching(Ensemble.SERVER).stream()
+                .map(line -> ServerLine.parse(line).address())
+                .toList();
+    }
+
+    /** Limits {@code --tls-cert} to the listed servers. {@link #applyTo} replaces this filter for the stores. */
+    NettyTransport.Builder withListedCallers(NettyTransport.Builder transport) {
+        if (!login) {
+            return transport;
+        }
+        PeerHosts check = hosts == null ? new PeerHosts(servers(), false, false) : hosts;
+        hosts = check;
+        return transport.callerFilter((certificate, hello, source) -> {
+            String prefix = "zab://" + hello.cluster() + "/";
+            String own = prefix + hello.peer().value();
+            if (hasName(certificate, prefix + "observer")) {
+                return "with quorum.auth.*, observers cannot share a name. Issue a certificate for "
+                        + Terminal.escape(own);
+            }
+            // A shared key has no name, and admits all its holders.
+            return hasName(certificate, own) && !check.isListed(hello.peer())
+                    ? "it has no server.N here, which quorum.auth.* requires. List it on every server"
+                    : null;
+        });
+    }
+
+    private static boolean hasName(X509Certificate certificate, String name) {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .anyMatch(each -> name.equals(each.get(1)));
+        } catch (CertificateParsingException e) {
+            throw new IllegalArgumentException(e);
+        }
     }
 
     /** Loads the stores, if the configuration asks for TLS and names them. */
@@ -55,18 +98,22 @@ final class QuorumSecurity {
         }
         TlsStores stores = TlsStores.forPeers(settings, warnings);
         Tls tls = Tls.context(stores::current);
-        // An authority also certifies other machines, so only a server's exact host can replace its SASL login.
-        boolean login = !saslKeys.isEmpty() && !standalone;
         // ZooKeeper 3.9.5 checks no host names between servers in its FIPS mode, which is on by default.
         if (settings.flag(VERIFICATION, login || !fipsMode)) {
-            List<PeerAddress> servers = settings.matching(Ensemble.SERVER).stream()
-                    .map(line -> ServerLine.parse(line).address())
-                    .toList();
-            PeerHosts check = new PeerHosts(servers, settings.flag("ssl.quorum.allowReverseDnsLookup", true), !login);
+            PeerHosts check = new PeerHosts(servers(), settings.flag("ssl.quorum.allowReverseDnsLookup", true), !login);
             if (login) {
                 requireOwnHost(stores, check);
             }
             hosts = check;
+            boolean checksSource =
+                    !fipsMode && (settings.get(SOURCE_VERIFICATION) == null || settings.isOn(SOURCE_VERIFICATION));
+            transport.callerFilter((certificate, hello, source) ->
+                    !checksSource || check.namesSource(certificate, hello.peer(), source)
+                            ? null
+                            : "it connects from " + source.getHostAddress()
+                                    + ", which its certificate does not name. If this repeats after"
+                                    + " the lookup of that address, issue another certificate, or set "
+                                    + SOURCE_VERIFICATION + "=false");
             // This server's own entry may be 0.0.0.0.
             tls = tls.withIdentity((certificate, hello) -> (hello.peer().value() == self && stores.isOwn(certificate))
                     || check.names(certificate, hello.peer()));

@@ -93,7 +93,7 @@ public final class ZooConfig {
         }
         reapInterval =
                 Duration.ofMillis(settings.number("znode.container.checkIntervalMs", 1, Integer.MAX_VALUE, 60_000));
-        connectionsPerAddress = (int) Math.max(0, settings.number("maxClientCnxns", -1, Integer.MAX_VALUE, 60));
+        connectionsPerAddress = Limits.connectionsPerAddress(settings.get("maxClientCnxns"), warnings);
         connectionsPerPort = Limits.connectionsPerPort(settings.nonEmpty("maxCnxns"), warnings);
         words = words(settings.nonEmpty("4lw.commands.whitelist"), warnings);
         security = new ClientSecurity(settings, warnings);
@@ -206,9 +206,8 @@ public final class ZooConfig {
     /** Returns a transport builder that listens for peers where the configuration says. */
     public NettyTransport.Builder transport() {
         String host = ensemble.bindHost();
-        return host == null
-                ? NettyTransport.builder()
-                : NettyTransport.builder().bindHost(host);
+        NettyTransport.Builder transport = links.withListedCallers(NettyTransport.builder());
+        return host == null ? transport : transport.bindHost(host);
     }
 
     /** Returns the HTTP ports for monitors that the configuration asks for. */

@@ -154,6 +154,15 @@ class ScriptsTest {
         assertThat(zab.sh(1, "zkServer.sh start")).contains("/fast]", "/'fast' # disk]");
     }
 
+    /** An agent fails in a second JVM if the server holds its port. */
+    @Test
+    void zkServerStopsWithoutTheServersJavaAgents() throws Exception {
+        writeZooCfg("");
+
+        assertThat(zab.sh(0, "JAVA_TOOL_OPTIONS=-javaagent:a JDK_JAVA_OPTIONS=-javaagent:b zkServer.sh stop"))
+                .contains("Stopping zookeeper");
+    }
+
     @Test
     void singleVoterPassesTheProbesOfCharts() throws Exception {
         List<Integer> ports = FreePorts.ports(2);

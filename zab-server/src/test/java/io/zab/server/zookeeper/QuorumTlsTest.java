@@ -2,13 +2,19 @@ package io.zab.server.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.zab.PeerId;
+import io.zab.server.http.RawClient;
+import io.zab.server.node.NodeRuntime;
 import io.zab.testkit.transport.FreePorts;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
+import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -21,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -43,6 +51,7 @@ class QuorumTlsTest {
     private static final Duration WAIT = Duration.ofSeconds(120);
     private static final String TLS = "sslQuorum=true";
     private static final String VERIFY = "ssl.quorum.hostnameVerification=true";
+    private static final String VOTER = "standaloneEnabled=false";
     private static final String SASL = "quorum.auth.enableSasl=true";
 
     @TempDir
@@ -57,7 +66,16 @@ class QuorumTlsTest {
     @BeforeAll
     static void createKeys() throws Exception {
         StoreFiles.write(
-                stores, Map.of("local", "ip:127.0.0.1", "foreign", "dns:other.invalid", "wild", "dns:*.zk.invalid"));
+                stores,
+                Map.of(
+                        "named",
+                        "dns:localhost",
+                        "local",
+                        "ip:127.0.0.1,uri:zab://zookeeper/1",
+                        "foreign",
+                        "dns:other.invalid,uri:zab://zookeeper/2",
+                        "wild",
+                        "dns:*.zk.invalid,uri:zab://zookeeper/observer"));
     }
 
     @AfterEach
@@ -168,6 +186,76 @@ class QuorumTlsTest {
             assertThat(hosts.names(certificate("foreign"), new PeerId(2))).isFalse();
             assertThat(hosts.names(certificate("wild"), new PeerId(3))).isEqualTo(!login);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "foreign,other.invalid,,connects from 127.0.0.1",
+        "foreign,other.invalid,ssl.quorum.clientHostnameVerification=false,",
+        "local,127.0.0.1,,",
+        "named,localhost,ssl.quorum.allowReverseDnsLookup=false,"
+    })
+    void withoutFipsModeACertificateMustNameTheCallersAddress(String keys, String host, String line, String refusal)
+            throws Exception {
+        ports = FreePorts.ports(1);
+        start(1, "local.jks", TLS, VOTER, "fips-mode=false", observer(host), line == null ? "" : line);
+
+        assertJoinsUnless(refusal, () -> start(2, keys + ".jks", TLS, VOTER, observer(host)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"foreign,false,has no server.N", "wild,true,zab://zookeeper/2", "foreign,true,"})
+    void quorumAuthWithTlsCertAdmitsOnlyAListedIdWithItsOwnName(String keys, boolean listed, String refusal)
+            throws Exception {
+        ports = FreePorts.ports(1);
+        startWithTlsCert(1, "local.p12", SASL, VOTER, listed ? observer("127.0.0.1") : "");
+
+        assertJoinsUnless(refusal, () -> startWithTlsCert(2, keys + ".p12", VOTER, observer("127.0.0.1")));
+    }
+
+    private static String observer(String host) {
+        return "server.2=" + host + ":1:2:observer";
+    }
+
+    private ZookeeperNode startWithTlsCert(int id, String keys, String... lines) throws IOException {
+        ZooConfig config = config(id, keys, lines);
+        char[] password = StoreFiles.PASSWORD.toCharArray();
+        Tls tls = Tls.pkcs12(stores.resolve(keys), password, stores.resolve("trust.jks"), password);
+        NodeRuntime runtime = new NodeRuntime(config.transport().tls(tls).build());
+        ZkServer server = config.server().build();
+        ZookeeperNode node = ZookeeperNode.start(config, null, ZookeeperNode.builder(config, server), server, runtime);
+        nodes.add(node);
+        return node;
+    }
+
+    /** Expects the refusal in the log, or a ready observer if it is null. */
+    private static void assertJoinsUnless(String refusal, Callable<ZookeeperNode> start) throws Exception {
+        AtomicBoolean refused = new AtomicBoolean();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (refusal != null && event.getFormattedMessage().contains(refusal)) {
+                    refused.set(true);
+                }
+            }
+        };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(NettyTransport.class);
+        Level level = log.getLevel();
+        log.setLevel(Level.INFO);
+        log.addAppender(appender);
+        try {
+            ZookeeperNode observer = start.call();
+            RawClient.await("a refusal or a ready observer", () -> refused.get() || isReady(observer));
+            assertThat(isReady(observer)).isEqualTo(refusal == null);
+        } finally {
+            log.detachAppender(appender);
+            log.setLevel(level);
+        }
+    }
+
+    private static boolean isReady(ZookeeperNode node) {
+        return catchThrowable(() -> node.server().awaitReady(Duration.ofMillis(100))) == null;
     }
 
     @Test

@@ -70,6 +70,33 @@ class ZooConfigTest {
                 .anyMatch(warning -> warning.contains("admin.forceHttps has no effect"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "superUser=\"ann\"",
+                "X509AuthenticationProvider.superUser=CN=a #1",
+                "DigestAuthenticationProvider.superDigest='super:x'",
+                "allowSaslFailedClients=true # old clients"
+            })
+    void grantThatZookeeperDoesNotUnderstandHasNoEffect(String line) throws IOException {
+        ZooConfig config = read(PORT, line);
+
+        assertThat(config.security.superUsers).isEmpty();
+        assertThat(config.security.superDigest).isNull();
+        assertThat(config.security.allowFailedSasl).isFalse();
+        assertThat(config.warnings).singleElement().asString().contains(line.replaceFirst("=.*", ""), "quotes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,60,1", "61,60,1", "10,10,0"})
+    void systemPropertyCannotRaiseMaxClientCnxns(String value, int limit, int warnings) throws IOException {
+        system.setProperty("zookeeper.maxClientCnxns", value);
+
+        assertThat(read(PORT).connectionsPerAddress).isEqualTo(limit);
+        assertThat(read(PORT).warnings).hasSize(warnings);
+        assertThat(read(PORT, "maxClientCnxns=99").connectionsPerAddress).isEqualTo(99);
+    }
+
     @Test
     void fileWithoutServersIsStandaloneWithZookeepersDefaults() throws IOException {
         ZooConfig config = read(PORT);

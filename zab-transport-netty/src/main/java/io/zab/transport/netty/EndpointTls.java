@@ -8,6 +8,7 @@ import io.zab.transport.netty.keys.PeerChain;
 import io.zab.transport.netty.keys.PeerIdentity;
 import io.zab.transport.netty.keys.PeerTrust;
 import io.zab.transport.netty.keys.TlsKeys;
+import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,6 +30,7 @@ final class EndpointTls {
     private final PeerId self;
     private final Supplier<Hello> hello;
     private final PeerIdentity identity;
+    private final CallerFilter callerFilter;
     private final boolean allowPlaintext;
     private final Executor loop;
     private final KeyReloader reloader;
@@ -38,10 +40,17 @@ final class EndpointTls {
     private final Set<TlsConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** Loads and tests the keys, and throws a {@link io.zab.StartException} if they are unusable. */
-    EndpointTls(Tls tls, boolean allowPlaintext, long reloadMillis, Supplier<Hello> hello, Executor loop) {
+    EndpointTls(
+            Tls tls,
+            CallerFilter callerFilter,
+            boolean allowPlaintext,
+            long reloadMillis,
+            Supplier<Hello> hello,
+            Executor loop) {
         this.self = hello.get().peer();
         this.hello = hello;
         this.identity = tls.identity();
+        this.callerFilter = callerFilter;
         this.allowPlaintext = allowPlaintext;
         this.loop = loop;
         this.reloader = new KeyReloader(tls, hello, reloadMillis, this::closeUntrusted);
@@ -122,6 +131,17 @@ final class EndpointTls {
     @Nullable
     String whyNot(PeerChain chain, Hello theirs) {
         return identity.whyNot(chain.leaf(), hello.get().cluster(), theirs);
+    }
+
+    /** Returns why the {@link CallerFilter} refuses an inbound connection, or null. */
+    @Nullable
+    String whyNotCaller(PeerChain chain, Hello theirs, Connection connection) {
+        try {
+            InetSocketAddress source = (InetSocketAddress) connection.channel().remoteAddress();
+            return callerFilter.whyNot(chain.leaf(), theirs, source.getAddress());
+        } catch (RuntimeException e) {
+            return "the check of callerFilter(...) threw " + e.getClass().getName();
+        }
     }
 
     /** Closes the connections that depend on a removed certificate, and handshakes that may still use the old keys. */

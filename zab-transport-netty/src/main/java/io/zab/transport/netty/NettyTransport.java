@@ -51,6 +51,7 @@ public final class NettyTransport implements Transport {
     private final long ownNameMillis;
     private final long bindMillis;
     private final @Nullable Tls tls;
+    private final CallerFilter callerFilter;
     private final boolean allowPlaintext;
     private final long reloadMillis;
     private final long forgetMillis;
@@ -67,6 +68,7 @@ public final class NettyTransport implements Transport {
         this.ownNameMillis = builder.ownNameMillis;
         this.bindMillis = builder.bindMillis;
         this.tls = builder.tls;
+        this.callerFilter = builder.callerFilter;
         this.allowPlaintext = builder.allowPlaintext;
         this.reloadMillis = builder.reloadMillis;
         this.forgetMillis = builder.forgetMillis;
@@ -207,7 +209,7 @@ public final class NettyTransport implements Transport {
             return null;
         }
         Libraries.requireTls();
-        return new EndpointTls(tls, allowPlaintext, reloadMillis, hello, loop);
+        return new EndpointTls(tls, callerFilter, allowPlaintext, reloadMillis, hello, loop);
     }
 
     NameLookup names() {
@@ -261,6 +263,7 @@ public final class NettyTransport implements Transport {
         private long ownNameMillis = 30_000;
         private long bindMillis = 60_000;
         private @Nullable Tls tls;
+        private CallerFilter callerFilter = (certificate, hello, source) -> null;
         private boolean allowPlaintext;
         private long reloadMillis = 10_000;
         private long forgetMillis = 600_000;
@@ -280,6 +283,17 @@ public final class NettyTransport implements Transport {
          */
         public Builder tls(Tls settings) {
             tls = Objects.requireNonNull(settings, "settings");
+            return this;
+        }
+
+        /**
+         * Sets a further check of the peers that connect with TLS. The default refuses none.
+         *
+         * @param filter runs after the check of the certificate; an exception refuses the peer
+         * @return this builder
+         */
+        public Builder callerFilter(CallerFilter filter) {
+            callerFilter = Objects.requireNonNull(filter, "filter");
             return this;
         }
 

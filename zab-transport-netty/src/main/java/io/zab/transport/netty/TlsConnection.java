@@ -132,6 +132,9 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
     String identify(Hello theirs) {
         PeerChain presented = chain;
         String reason = presented == null ? "it is not authenticated" : tls.whyNot(presented, theirs);
+        if (reason == null && presented != null && dialled == null) {
+            reason = tls.whyNotCaller(presented, theirs, connection);
+        }
         identified = reason == null;
         return reason;
     }
