@@ -155,6 +155,9 @@ final class RequestAdmission {
                 || operation.lane() == Lane.PRIORITY
                 || operation.lane() == Lane.BUFFERED
                 || threads.isApplicationThread()) {
+            if (operation.lane() != Lane.BUFFERED && !operation.isLocal()) {
+                permits.onBypass();
+            }
             if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {
                 return null;
             }

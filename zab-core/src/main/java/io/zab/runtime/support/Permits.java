@@ -29,6 +29,7 @@ public final class Permits {
     private final AtomicLong bytes = new AtomicLong();
 
     private final Throttle throttle;
+    private final LongSupplier clock;
     private final long withholdNanosMax;
     /** It is not fair, so that the apply thread need not queue behind all woken writers to release permits. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -36,6 +37,7 @@ public final class Permits {
     private final Condition capacityAvailable = lock.newCondition();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean closed;
+    private volatile long bypassedUntil;
 
     public Permits(int requestsMax, long bytesMax) {
         this(requestsMax, bytesMax, Timeouts.defaults().followerTimeout(), System::nanoTime);
@@ -44,6 +46,8 @@ public final class Permits {
     public Permits(int requestsMax, long bytesMax, Duration followerTimeout, LongSupplier clock) {
         this.throttle = new Throttle(followerTimeout, clock);
         this.withholdNanosMax = followerTimeout.toNanos();
+        this.clock = clock;
+        this.bypassedUntil = clock.getAsLong();
         this.requestsMax = requestsMax;
         this.bytesMax = bytesMax;
     }
@@ -75,6 +79,13 @@ public final class Permits {
         priorityBytes.addAndGet(-size);
     }
 
+    /** Notes a caller that ignores the throttle. Callers of {@link #isAvailable} would starve if they yielded to it. */
+    public void onBypass() {
+        if (throttle.isActive()) {
+            bypassedUntil = clock.getAsLong() + withholdNanosMax;
+        }
+    }
+
     /** Takes a permit if the configured limit allows it. */
     public boolean tryTakeUnthrottled(int size, boolean local) {
         if (tryAcquire(size, local)) {
@@ -89,7 +100,8 @@ public final class Permits {
 
     /** Returns whether a proposal of this size would get a permit now. */
     public boolean isAvailable(int size) {
-        return !isWithheld(false) && requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
+        boolean withheld = isWithheld(false) && clock.getAsLong() - bypassedUntil >= 0;
+        return !withheld && requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
     }
 
     /**

@@ -142,6 +142,15 @@ class ThrottleTest {
     }
 
     @Test
+    void mountThatAsksForCapacityIsNotStarvedByCallersThatCannotWait() {
+        permits.onUrgent();
+        flood(4 * MIB, 1_500);
+        permits.onBypass();
+        assertThat(permits.tryTakeUnthrottled(4 * MIB, false)).isTrue();
+        assertThat(permits.isAvailable(1)).isTrue();
+    }
+
+    @Test
     void nodeWithoutUrgentOperationsKeepsItsFullLimit() {
         flood(1, 1_000);
         assertThat(flood(1, 1_000)).isEqualTo(FULL);
