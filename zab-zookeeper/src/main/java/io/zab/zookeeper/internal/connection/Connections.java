@@ -11,12 +11,14 @@ import java.util.Set;
 
 /** The open connections, the limits that they share, and what each is waiting for. */
 final class Connections {
+    private static final int REMOVALS_PER_TURN = 10_000;
+
     private final ServerSettings settings;
     private final Watches watches;
     private final Set<Connection> open = new LinkedHashSet<>();
     private final Map<InetAddress, Integer> perAddress = new HashMap<>();
     private final ArrayDeque<Connection> toFlush = new ArrayDeque<>();
-    /** Their watches are removed at the next flush, because a connection can close while watches fire. */
+    /** Their watches are removed by later flushes, because a connection can close while watches fire. */
     private final ArrayDeque<Connection> closed = new ArrayDeque<>();
 
     private final Set<Connection> forLease = new LinkedHashSet<>();
@@ -24,6 +26,7 @@ final class Connections {
     private final Set<Connection> forCapacity = new LinkedHashSet<>();
     private final Set<Connection> toResume = new LinkedHashSet<>();
     private final Set<Connection> forTick = new LinkedHashSet<>();
+    private int removalsLeft = REMOVALS_PER_TURN;
 
     Connections(ServerSettings settings, Watches watches) {
         this.settings = settings;
@@ -96,10 +99,11 @@ final class Connections {
     }
 
     boolean hasWorkLeft() {
-        return !toResume.isEmpty();
+        return !toResume.isEmpty() || !closed.isEmpty();
     }
 
     void resume() {
+        removalsLeft = REMOVALS_PER_TURN;
         take(toResume).forEach(Connection::process);
     }
 
@@ -131,16 +135,23 @@ final class Connections {
                 forLease.add(next);
             }
         }
-        removeClosedWatches();
+        boolean more = true;
+        while (more && removalsLeft > 0) {
+            more = removeClosedWatches();
+        }
     }
 
-    /** Returns whether a connection has closed since the last call. */
+    /** Removes some watches of a closed connection. Returns false if no such connection was left. */
     boolean removeClosedWatches() {
-        boolean any = !closed.isEmpty();
-        while (!closed.isEmpty()) {
-            watches.removeAll(closed.removeFirst());
+        Connection first = closed.peek();
+        if (first == null) {
+            return false;
         }
-        return any;
+        removalsLeft -= watches.removeSome(first, REMOVALS_PER_TURN);
+        if (first.watches.isEmpty()) {
+            closed.removeFirst();
+        }
+        return true;
     }
 
     private static List<Connection> take(Set<Connection> waiting) {

@@ -125,8 +125,12 @@ final class Watches {
         return found;
     }
 
-    void removeAll(Connection connection) {
-        List.copyOf(connection.watches.keySet()).forEach(path -> check(connection, path, ANY, true));
+    /** Removes the connection's watches on up to {@code pathsMax} paths, and returns the number of those paths. */
+    int removeSome(Connection connection, int pathsMax) {
+        List<String> paths =
+                connection.watches.keySet().stream().limit(pathsMax).toList();
+        paths.forEach(path -> check(connection, path, ANY, true));
+        return paths.size();
     }
 
     /** Leaves the watch's own links as they are, so that a loop can continue from it. */

@@ -110,6 +110,26 @@ class TurnsTest {
     }
 
     @Test
+    void watchesOfClosedConnectionsAreRemovedOverSeveralTurns() {
+        byte[][] watches = IntStream.range(0, 600)
+                .mapToObj(i -> request(
+                        i, OpCode.EXISTS, out -> out.writeString("/" + i).writeBoolean(true)))
+                .toArray(byte[][]::new);
+        workers.forEach(worker -> worker.send(watches));
+        node.manualTurns = true;
+
+        workers.forEach(ScriptedSocket::endInput);
+        node.flush();
+        assertThat(node.frontend.status().watches()).isBetween(1, 40 * 600 - 1);
+
+        idle.send(create(2, "/599", 0));
+        node.applyAll();
+        finishTurns();
+        assertThat(idle.xids()).containsExactly(2);
+        assertThat(node.frontend.status().watches()).isZero();
+    }
+
+    @Test
     void repeatedLargeListingShowsEachChange() {
         IntStream.range(0, 300).forEach(i -> idle.call(create(i, "/a/" + i, 0)));
         assertThat(idle.call(list(1))).isEqualTo(idle.call(list(1)));
