@@ -118,7 +118,8 @@ public final class ZkServer {
 
     /**
      * Runs a read-only command of ZooKeeper's admin server, such as {@code monitor} or its alias {@code mntr}. It ignores
-     * ACLs and the whitelist of words, and waits up to five seconds for the server's thread.
+     * ACLs and the whitelist of words, and waits up to five seconds for the server's thread. Like the word,
+     * {@code ruok} passes without a quorum.
      *
      * @return the members of the command's JSON, or empty for an unknown name. It has {@code error} only after a failure,
      *     and {@code truncated} if its lists exceed 8 MiB or a sixteenth of {@link ZkServerBuilder#clientBytesMax}

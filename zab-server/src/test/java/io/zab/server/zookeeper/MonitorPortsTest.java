@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.node.NodeRuntime;
 import io.zab.server.zookeeper.monitor.MonitorPorts;
+import io.zab.testkit.transport.FreePorts;
 import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,26 @@ class MonitorPortsTest {
                             node.server().address().orElseThrow().getPort())) {
                 assertThat(client.create().forPath("/" + withServer)).isEqualTo("/" + withServer);
             }
+        }
+    }
+
+    @Test
+    void ruokRouteReportsAMissingQuorumButTheJavaReportPasses() throws Exception {
+        Files.writeString(directory.resolve("myid"), "1");
+        Properties keys = new Properties();
+        keys.putAll(Map.of("dataDir", directory.toString(), "clientPort", "0", "clientPortAddress", "127.0.0.1"));
+        List<Integer> peers = FreePorts.ports(2);
+        keys.put("server.1", "127.0.0.1:" + peers.get(0) + ":3888");
+        keys.put("server.2", "127.0.0.1:" + peers.get(1) + ":3888");
+        ZooConfig config = ZooConfig.of(keys, new Properties());
+        try (ZookeeperNode node = ZookeeperNode.start(config);
+                NodeRuntime ports = new NodeRuntime(config.transport().build())) {
+            InetSocketAddress admin = new MonitorPorts(new InetSocketAddress("127.0.0.1", 0), "/commands", null, false)
+                    .open(node.server(), ports)
+                    .get(0);
+
+            assertThat(get(admin, "/commands/ruok", 200)).contains("\"ruok\"", "not currently serving requests");
+            assertThat(node.server().report("ruok").orElseThrow()).doesNotContainKey("error");
         }
     }
 

@@ -92,6 +92,6 @@ class ServerListTest {
         int port = last.server().address().orElseThrow().getPort();
         assertThat(FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr"))
                 .contains("not currently serving requests\nReason: ", "no majority without [2]");
-        assertThat(last.server().report("ruok").orElseThrow()).containsKey("error");
+        assertThat(last.server().report("ruok").orElseThrow()).doesNotContainKey("error");
     }
 }

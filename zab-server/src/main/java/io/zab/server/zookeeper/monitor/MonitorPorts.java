@@ -92,6 +92,10 @@ public record MonitorPorts(
         Optional<Map<String, Object>> report = server.report(name);
         Map<String, @Nullable Object> values = Json.object();
         values.putAll(report.orElse(Map.of("command", name, "error", "Unknown command: " + name)));
+        if (name.equals("ruok") && !values.containsKey("error")) {
+            // As in ZooKeeper, this route needs a quorum. The report is a liveness check, like the word.
+            values.put("error", server.report("leader").orElseThrow().get("error"));
+        }
         values.putIfAbsent("error", null);
         StringBuilder text = new StringBuilder();
         appendJson(text, values, "\n");

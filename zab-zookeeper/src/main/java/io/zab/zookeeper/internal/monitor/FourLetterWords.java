@@ -66,9 +66,6 @@ public final class FourLetterWords implements FourLetterHandler {
             return null;
         } else if (!allowed.contains(word)) {
             return word + " is not executed because it is not in the whitelist.\n";
-        } else if (word.equals("ruok")) {
-            // Liveness probes use the word, so it passes without a quorum. The admin command does not, as in ZooKeeper.
-            return "imok";
         }
         long began = System.nanoTime();
         recent.values().removeIf(each -> began - each.until() >= 0);
@@ -93,6 +90,7 @@ public final class FourLetterWords implements FourLetterHandler {
         report.remove("command");
         String version = "Zookeeper version: " + report.get("version") + "\n";
         String text = switch (word) {
+            case "ruok" -> "imok";
             case "isro" -> "rw";
             case "srvr" -> version + summary(report);
             case "stat" -> version + "Clients:\n" + connections(report) + summary(report);

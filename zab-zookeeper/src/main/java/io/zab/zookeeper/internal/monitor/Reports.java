@@ -52,7 +52,7 @@ public final class Reports {
     /** Clients choose features by this number, so it names the protocol and not zab's release. */
     private static final String VERSION = "3.9.5-zab, built on 2026-01-01 00:00 UTC";
 
-    private static final Set<String> WITHOUT_QUORUM = Set.of("environment", "monitor", "zabstate");
+    private static final Set<String> WITHOUT_QUORUM = Set.of("ruok", "environment", "monitor", "zabstate");
     /** The commands that readiness probes use. */
     private static final Set<String> READINESS = Set.of("server_stats", "stats", "is_read_only");
 
@@ -115,6 +115,7 @@ public final class Reports {
             values.put("truncated", true);
         }
         values.put("command", command);
+        // Liveness probes use ruok, and restarting a node without a quorum does not help.
         if (!serving && (command.equals("monitor") || !WITHOUT_QUORUM.contains(command))) {
             values.remove("server_state");
             values.put("error", NOT_SERVING);

@@ -257,13 +257,13 @@ class ServerClusterTest {
     }
 
     @Test
-    void ruokCommandReportsALostQuorumButTheWordStillPasses() throws Exception {
+    void ruokPassesWithoutAQuorum() throws Exception {
         start();
         cluster.kill(2);
         cluster.kill(3);
         cluster.await(() -> !status(1).serving());
 
-        assertThat(cluster.get(1).zk().report("ruok").orElseThrow()).containsKey("error");
+        assertThat(cluster.get(1).zk().report("ruok").orElseThrow()).doesNotContainKey("error");
         assertThat(RawClient.ask(address(1), "ruok")).isEqualTo("imok");
     }
 
