@@ -173,8 +173,9 @@ public final class ZkServerBuilder {
 
     /**
      * Limits the estimated heap of the tree. A write through this node that would exceed it gets {@code SystemError}.
-     * Small writes that create ephemeral or container nodes may exceed it by 1/32, so that locks keep working.
-     * The default is a third of the heap. Every node holds the whole tree, so set it if the nodes' heaps differ.
+     * Small writes that create ephemeral or container nodes may exceed it by 1/32, and empty parents by 1/64, so that
+     * locks keep working. The default is a third of the heap. Every node holds the whole tree, so set it if the nodes'
+     * heaps differ.
      */
     public ZkServerBuilder treeBytesMax(long bytes) {
         require(bytes > 0, "treeBytesMax is " + bytes + ". It must be positive");

@@ -124,6 +124,11 @@ final class ZookeeperServeCommand extends ServingCommand {
         tree = values.path(Key.ZK_IMPORT_FILE).orElse(null);
         ZooConfig config = ZooConfig.read(nonEmpty("ZOO_CFG", file), System.getProperties());
         ZkServerBuilder server = config.server().failOverWithinSessions(!values.has(Key.FOLLOWER_TIMEOUT));
+        ZookeeperNode.fitTree(
+                config,
+                server,
+                values.bytes(Key.ZK_CLIENT_MEMORY_MAX).orElse(0L),
+                values.bytes(Key.MEMORY_BUDGET).orElse(0L));
         values.apply(Key.ZK_TREE_MAX, values::bytes, server::treeBytesMax);
         values.apply(Key.ZK_CLIENT_MEMORY_MAX, values::bytes, server::clientBytesMax);
         values.bytes(Key.MEMORY_BUDGET).ifPresent(budget -> ZookeeperNode.fitRequests(config, server, budget));

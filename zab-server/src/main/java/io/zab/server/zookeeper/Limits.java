@@ -89,10 +89,15 @@ record Limits(int requestBytes, long tickMillis, long syncLimit, long initLimit)
     /**
      * Returns the limit of a tree that shares the heap with no application. The rest is for the connections, the node's
      * buffers and the garbage collector.
+     *
+     * @param clientBytes the explicit limit of the connections, or 0
+     * @param budgetBytes the explicit memory budget, or 0
      */
-    long treeBytesMax(long heapBytes) {
+    long treeBytesMax(long heapBytes, long clientBytes, long budgetBytes) {
         long largeWrites = 2 * Math.min(Math.max(0, requestBytes - REQUEST_BYTES), heapBytes / 16);
-        return Math.max(heapBytes / 3, heapBytes / 4 * 3 - FIXED_HEAP_BYTES - largeWrites);
+        long raised = Math.max(0, Math.min(clientBytes, heapBytes) - heapBytes / 8)
+                + Math.max(0, Math.min(budgetBytes, heapBytes) - heapBytes / 4);
+        return Math.max(heapBytes / 3, heapBytes / 4 * 3 - FIXED_HEAP_BYTES - largeWrites - raised);
     }
 
     Duration syncTimeout() {

@@ -233,7 +233,7 @@ public final class ZooConfig {
                 .reapInterval(reapInterval)
                 .failOverWithinSessions(true)
                 .requestBytesMax(limits.requestBytes())
-                .treeBytesMax(limits.treeBytesMax(Runtime.getRuntime().maxMemory()))
+                .treeBytesMax(limits.treeBytesMax(Runtime.getRuntime().maxMemory(), 0, 0))
                 .reportedSettings(limits.reported(nodeDir(), ensemble.standalone()))
                 .connectionsPerAddressMax(connectionsPerAddress)
                 .connectionsPerPortMax(connectionsPerPort)

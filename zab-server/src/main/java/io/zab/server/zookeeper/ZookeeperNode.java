@@ -98,6 +98,11 @@ public final class ZookeeperNode implements AutoCloseable {
                         + Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
     }
 
+    /** Lowers the tree's default limit by what raised limits of the connections and buffers take. 0 means not set. */
+    public static void fitTree(ZooConfig config, ZkServerBuilder server, long clientBytes, long budgetBytes) {
+        server.treeBytesMax(config.limits.treeBytesMax(Runtime.getRuntime().maxMemory(), clientBytes, budgetBytes));
+    }
+
     /** Lowers a raised jute.maxbuffer, with a warning, to what an explicit memory budget holds in any cluster. */
     public static void fitRequests(ZooConfig config, ZkServerBuilder server, long budgetBytes) {
         long fitting = Math.max(Limits.REQUEST_BYTES, (budgetBytes - MEMORY_BUDGET_MIN) / PAYLOAD_COPIES);

@@ -91,7 +91,10 @@ class TreeRulesTest {
         LoneServer.Client locker = large.connect();
         locker.succeed(create("/a", null, OPEN, 0));
         locker.succeed(setData("/a", (int) (320_000 - large.frontend.status().treeBytes())));
-        assertThat(List.of(create("/plain", null, OPEN, 0), create("/large", new byte[5000], OPEN, 1)))
+        assertThat(List.of(
+                        create("/plain", new byte[1], OPEN, 0),
+                        create("/item-", null, OPEN, 2),
+                        create("/large", new byte[5000], OPEN, 1)))
                 .allMatch(call -> locker.errorOf(call) == ErrorCode.SYSTEM_ERROR.code());
 
         locker.succeed(Call.of(OpCode.createContainer, new CreateRequest("/locks", null, OPEN, 4)));
@@ -102,6 +105,22 @@ class TreeRulesTest {
 
         assertThat(large.machine.state().tree().find("/leader")).isNotNull();
         assertThat(large.frontend.status().treeBytes()).isBetween(329_000L, 330_000L);
+    }
+
+    @Test
+    void emptyPersistentParentsOfLocksMayUseHalfOfTheReserve() {
+        LoneServer large = new LoneServer(320_000);
+        LoneServer.Client locker = large.connect();
+        locker.succeed(create("/a", null, OPEN, 0));
+        locker.succeed(setData("/a", (int) (320_000 - large.frontend.status().treeBytes())));
+
+        locker.succeed(create("/locks", new byte[0], OPEN, 0));
+        for (int i = 0; i < 100; i++) {
+            locker.call(create("/locks/" + i, null, OPEN, 0));
+        }
+
+        assertThat(large.frontend.status().treeBytes()).isBetween(324_000L, 325_000L);
+        locker.succeed(create("/locks/0/lock-", null, OPEN, 3));
     }
 
     @Test

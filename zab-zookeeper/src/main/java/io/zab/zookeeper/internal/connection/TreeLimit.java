@@ -27,8 +27,18 @@ final class TreeLimit {
     }
 
     long bytesMaxFor(Request.Write write, int requestBytes) {
-        boolean mayUseReserve = requestBytes <= LOCK_BYTES_MAX && isLock(write);
-        return bytesMax + (mayUseReserve ? Math.min(bytesMax / RESERVE_SHARE, Long.MAX_VALUE - bytesMax) : 0);
+        if (requestBytes > LOCK_BYTES_MAX) {
+            return bytesMax;
+        }
+        long reserve = Math.min(bytesMax / RESERVE_SHARE, Long.MAX_VALUE - bytesMax);
+        return bytesMax + (isLock(write) ? reserve : mayBeParent(write) ? reserve / 2 : 0);
+    }
+
+    /** Kazoo creates a lock's parents as empty persistent nodes. They stay, so they must not take the whole reserve. */
+    private static boolean mayBeParent(Request.Write write) {
+        return write instanceof Request.Create create
+                && !create.isSequential()
+                && (create.data() == null || create.data().length == 0);
     }
 
     /** Locks and elections create only ephemeral nodes and their containers. Some set a counter in the same multi. */
