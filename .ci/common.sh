@@ -72,16 +72,20 @@ has_history() {
   git cat-file -e "$(sed -n 's/^0.1.0=//p' compatibility/baseline.properties)^{commit}" 2>/dev/null
 }
 
+install_packages() {
+  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
+  if ((EUID != 0)); then
+    apt=(sudo "${apt[@]}")
+  fi
+  "${apt[@]}" update
+  "${apt[@]}" install -y --no-install-recommends "$@"
+}
+
 # Installs the programs that the tests need, and warns if the upgrade tests cannot run.
 prepare() {
   if ! command -v chromium >/dev/null || ! command -v chromedriver >/dev/null || ! command -v openssl >/dev/null; then
     stage "installing Chromium and OpenSSL for the tests of the live page and of TLS"
-    apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300)
-    if ((EUID != 0)); then
-      apt=(sudo "${apt[@]}")
-    fi
-    "${apt[@]}" update
-    "${apt[@]}" install -y --no-install-recommends chromium chromium-driver fonts-dejavu-core openssl
+    install_packages chromium chromium-driver fonts-dejavu-core openssl
   fi
   if ! has_history; then
     echo "ci: WARNING: this checkout lacks the releases' commits, so upgrade tests are skipped" >&2
