@@ -48,10 +48,12 @@ run_tests() {
   cd "$work/$1"
   find src/test/java -name '*.java' >sources
   compile -cp "$old" @sources
-  # These classes wire up the internals for scenarios that call the public API, so they must match today's code.
+  # Two classes wire up the internals for scenarios that call the public API, so they must match today's code.
+  # Tests that name the newest mount version are compiled again too, because javac has copied that constant.
   if [[ $1 == zab-recipes ]]; then
-    compile -cp "$new" -sourcepath "$root/$1/src/test/java" \
-      "$root/$1"/src/test/java/io/zab/recipes/{internal/ScriptedCluster,job/ScriptedJob}.java
+    compile -cp "$new:target/test-classes" \
+      "$root/$1"/src/test/java/io/zab/recipes/{internal/ScriptedCluster,job/ScriptedJob}.java \
+      $(grep -rlF ReplicatedState.VERSION --include="*Test.java" --exclude-dir={internal,sim} src/test/java)
   fi
   ln -s "$root/$1/target/classes" target/classes
   exec java "${jvm[@]}" -ea -Dzab.long.size=ci -cp "$PWD/target/test-classes:$PWD/src/test/resources:$new:$launcher" \
