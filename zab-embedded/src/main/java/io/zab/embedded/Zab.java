@@ -228,6 +228,11 @@ public final class Zab implements AutoCloseable {
         return own.inNamespace(namespace);
     }
 
+    /** See {@link Coordination#fullName(String)}. */
+    public String fullName(String name) {
+        return own.fullName(name);
+    }
+
     /** See {@link Coordination#lock(String)}. */
     public FencedLock lock(String name) {
         return recipes.lock(name);
