@@ -2,6 +2,7 @@ package io.zab.spring;
 
 import static io.zab.spring.Contexts.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -19,6 +20,7 @@ import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.spring.internal.send.SendBuffer;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
@@ -43,6 +45,9 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.modulith.events.support.CompletionRegisteringAdvisor;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -62,6 +67,7 @@ class CommittedMessagesTest {
     private final Queue<Integer> received = new LinkedBlockingQueue<>();
     private Zab zab;
     private ZabTemplate template;
+    private SendBuffer buffer;
 
     @BeforeEach
     void createTable() {
@@ -114,6 +120,25 @@ class CommittedMessagesTest {
     }
 
     @Test
+    void callbackUsesTheBufferAlsoAfterATransactionOfItsOwn() {
+        var inner = new TransactionTemplate(new DataSourceTransactionManager(source));
+        inner.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+        run(application(), () -> {
+            createQueue(1);
+            commit(() -> register(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    inner.executeWithoutResult(any -> database.update("insert into commits values(2)"));
+                    send(1, 2);
+                }
+            }));
+
+            assertThat(buffer.pending()).isOne();
+            assertReceives(2);
+        });
+    }
+
+    @Test
     void overloadedNodeStoresEveryMessageInOrder() {
         run(application("zab.outstanding-max.requests=4", "zab.outstanding-max.size=4MB"), () -> {
             commit(() -> send(0, 200));
@@ -162,6 +187,75 @@ class CommittedMessagesTest {
             commit(() -> send(10, 20));
             assertReceives(20);
         });
+    }
+
+    @Test
+    void commitsWaitForStorageAgainOnceTheQueueHasCapacity() {
+        run(application("zab.queues.orders.max-bytes=60000B"), () -> {
+            template.send("orders", "x".repeat(59_989));
+            var large =
+                    orders().takeBlocking(Contexts.DEADLINE, Contexts.DEADLINE).orElseThrow();
+            commit(() -> send(0, 3000));
+            commit(() -> {
+                send(3000, 3001);
+                large.ack().join();
+                assertThatCode(() -> await("the buffer drains", () -> buffer.pending() < 2990))
+                        .doesNotThrowAnyException();
+            });
+
+            assertThat(buffer.pending()).isZero();
+        });
+    }
+
+    @Test
+    void commitWithUnknownOutcomeCountsItsMessagesAndFreesTheirMemory() {
+        @SuppressWarnings("serial")
+        var failing = new DataSourceTransactionManager(source) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                throw new TransactionSystemException("The connection broke");
+            }
+        };
+        run(application("zab.template.buffer-max=4KB"), () -> {
+            assertThatThrownBy(() -> new TransactionTemplate(failing).executeWithoutResult(status -> send(10, 20)))
+                    .isInstanceOf(TransactionSystemException.class);
+
+            assertThat(buffer.dropped()).isEqualTo(10);
+            commit(() -> send(0, 10));
+            assertReceives(10);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void commitInAModulithListenerFailsWhileItsMessagesAreOnlyInMemory() {
+        run(application("zab.propose-timeout=5s"), () -> {
+            createQueue(3);
+            assertThat(orders().takeBlocking(Contexts.DEADLINE, Contexts.DEADLINE))
+                    .isPresent();
+            CompletionRegisteringAdvisor.invoke(() -> commit(() -> send(1, 2)));
+
+            assertThatThrownBy(() -> CompletionRegisteringAdvisor.invoke(() -> commit(() -> send(2, 4))))
+                    .hasMessageContaining("not stored yet");
+            assertThat(buffer.pending()).isOne();
+        });
+    }
+
+    @Test
+    void shutdownWithoutQuorumCountsWhatItGivesUp() {
+        var alone = member(new InMemoryNetwork(), 1)
+                .withPropertyValues("zab.propose-timeout=200ms", "spring.lifecycle.timeout-per-shutdown-phase=0s");
+        run(alone, () -> {
+            commit(() -> register(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    send(0, 3);
+                }
+            }));
+            assertThat(buffer.pending()).isEqualTo(3);
+        });
+
+        assertThat(buffer.dropped()).isEqualTo(3);
     }
 
     @Test
@@ -297,6 +391,7 @@ class CommittedMessagesTest {
     private void use(ApplicationContext context) {
         zab = context.getBean(Zab.class);
         template = context.getBean(ZabTemplate.class);
+        buffer = context.getBean(SendBuffer.class);
     }
 
     private ApplicationContextRunner application(String... properties) {

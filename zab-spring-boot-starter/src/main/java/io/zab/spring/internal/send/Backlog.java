@@ -29,7 +29,7 @@ final class Backlog {
 
     final ArrayDeque<Entry> entries = new ArrayDeque<>();
     long valueBytes;
-    /** Why a message last had to wait; null if none had to. */
+    /** Why a message last had to wait; null if none had to, or if a whole round fits again. */
     @Nullable
     String obstacle;
     /** Set at shutdown, when the listeners that would free capacity have stopped. */
@@ -63,6 +63,9 @@ final class Backlog {
         }
         if (refusal != null) {
             retryLater(refusal.message());
+        } else if (forecast.refusal() == null) {
+            // Commits must wait for storage again, or steady senders would keep the backlog from ever emptying.
+            obstacle = null;
         }
         return oldest.subList(0, forecast.accepted());
     }

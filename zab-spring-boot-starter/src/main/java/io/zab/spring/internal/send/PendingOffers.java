@@ -19,7 +19,7 @@ public final class PendingOffers implements TransactionSynchronization {
 
     /** Adds an offer to the calling thread's transaction, or returns false if it has none. */
     public static boolean defer(SendBuffer buffer, PreparedOffer offer) {
-        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive() && !Caller.isInTransactionCallback()) {
             return false;
         }
         if (TransactionSynchronizationManager.isSynchronizationActive()) {

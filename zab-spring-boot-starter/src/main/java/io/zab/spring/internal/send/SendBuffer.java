@@ -185,7 +185,15 @@ public final class SendBuffer implements AutoCloseable {
                 giveUp("the node or its sender has stopped");
             }
             wakeSender();
+            long began = System.nanoTime();
             await(timeoutNanos, () -> receipt.open == 0 || !(isFlowing(queues) || availability.isStarting()));
+            // Spring Modulith forgets an event when its listener returns, so a crash would lose a buffered message.
+            if (receipt.open > 0
+                    && Caller.isInModulithListener()
+                    && !await(timeoutNanos - (System.nanoTime() - began), () -> receipt.open == 0)) {
+                throw new IllegalStateException("The transaction has committed, but " + receipt.open + " of "
+                        + describe(offers) + " are not stored yet. Let Spring Modulith resubmit the event");
+            }
             if (receipt.failure != null) {
                 throw new IllegalStateException(
                         "The transaction has committed, but " + describe(offers) + " may be lost: " + receipt.failure,
@@ -199,7 +207,7 @@ public final class SendBuffer implements AutoCloseable {
         LOG.error("Giving up {}: {}", describe(offers), reason);
     }
 
-    /** Returns whether these queues have buffered messages, and none of them has needed a retry. */
+    /** Returns whether these queues have buffered messages, and none of them waits for a retry. */
     private boolean isFlowing(Set<String> queues) {
         return rejection == null
                 && availability.poll()
