@@ -66,7 +66,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     @Test
     void upgradeFromTheBaselineKeepsEphemeralNodesAndWatches() throws Exception {
         startWithSessions(BaselineRelease.exampleJar());
-        await("version 2 of the mount on the old nodes", this::chargesASharedAclOnce);
+        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_approximate_data_size"));
         upgradeAndVerify();
     }
 
@@ -89,7 +89,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
         upgrade();
 
         assertThat(steps).hasSize(STEPS);
-        await("version 2 of the mount", this::chargesASharedAclOnce);
+        await("version 2 of the mount", () -> chargesASharedAclOnce("zk_tree_bytes"));
         for (Session session : sessions) {
             retry(() -> assertThat(session.client().getEphemerals()).contains(member(session.client())));
         }
@@ -100,13 +100,13 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     }
 
     /** The ACL is that of {@code /zookeeper/config}, so it costs nothing once it is shared. */
-    private boolean chargesASharedAclOnce() throws Exception {
+    private boolean chargesASharedAclOnce(String chargedBytes) throws Exception {
         List<String> sizes = new ArrayList<>();
         for (List<ACL> acl : List.of(OPEN_ACL_UNSAFE, READ_ACL_UNSAFE)) {
             client(1).create("/probe", null, acl, CreateMode.PERSISTENT);
             FourLetterWordMain.send4LetterWord("127.0.0.1", ports.get(0), "mntr")
                     .lines()
-                    .filter(line -> line.startsWith("zk_tree_bytes"))
+                    .filter(line -> line.startsWith(chargedBytes))
                     .forEach(sizes::add);
             client(1).delete("/probe", -1);
         }
