@@ -23,7 +23,7 @@ final class CountMutants {
     private static final int MINUTES_MAX = 45;
 
     private static final String TESTS = "io.zab.testkit.mutants.NamedTests";
-    private static final String THREADED = "io.zab.testkit.threads.ThreadedRuns";
+    private static final String THREADED = "io.zab.server.threads.ThreadedRuns";
     /** The options that select another module's campaign. */
     private static final Map<String, String> CAMPAIGNS =
             Map.of("--recipes", "io.zab.recipes.sim.RecipeCampaign", "--zookeeper", "io.zab.zookeeper.sim.ZkCampaign");

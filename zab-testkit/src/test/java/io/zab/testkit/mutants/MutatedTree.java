@@ -24,6 +24,7 @@ final class MutatedTree {
             "zab-core/src/test/java",
             "zab-testkit/src/test/java",
             "zab-recipes/src/test/java",
+            "zab-server/src/test/java",
             "zab-zookeeper/src/test/java");
     /** Parts of this module need Netty, so only the frontend and what it uses are compiled. */
     private static final String ZOOKEEPER = "zab-zookeeper/src/main/java";

@@ -1,6 +1,7 @@
-package io.zab.testkit.threads;
+package io.zab.server.threads;
 
 import io.zab.Snapshot;
+import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import java.io.DataInputStream;
@@ -78,6 +79,13 @@ final class RecordingMachine implements StateMachine {
                 }
             }
         };
+    }
+
+    /** Omits the padding, which differs between the nodes. */
+    @Override
+    public StateDigest replicaDigest() {
+        int hash = requests.hashCode();
+        return StateDigest.of(1, out -> out.writeInt(hash));
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.zab.testkit.threads;
+package io.zab.server.threads;
 
 import io.zab.NodeListener;
 import io.zab.NodeStatus;
@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One process incarnation: a real node with random settings, its state machine, its executor and its open futures. */
 final class Incarnation implements NodeListener {
@@ -47,16 +48,28 @@ final class Incarnation implements NodeListener {
     record Machine(
             String cluster, PeerId id, SortedMap<PeerId, PeerAddress> peers, SimDisk disk, Transport transport) {}
 
-    Incarnation(int number, Machine machine, ApplyOrderCheck order, SplittableRandom random) {
+    Incarnation(
+            int number,
+            SimDisk disk,
+            ApplyOrderCheck order,
+            SplittableRandom random,
+            Function<Incarnation, ZabNode> starter) {
         this.number = number;
         this.order = order;
-        this.disk = new SharedDisk(machine.disk);
+        this.disk = new SharedDisk(disk);
         this.ledger = new RecordingMachine(order, random);
         this.listenerThrows = random.nextInt(4) == 0;
         if (random.nextBoolean()) {
             executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         }
-        this.node = NodeStarter.start(new NodeConfig(
+        this.node = starter.apply(this);
+        String quarantine = node.status().quarantine();
+        order.check(quarantine == null, "NoFalseCorruption", "a start created %s without any corruption", quarantine);
+    }
+
+    /** Starts a node with fixed voters, no mounts and tight limits. */
+    ZabNode startPlain(Machine machine, SplittableRandom random) {
+        return NodeStarter.start(new NodeConfig(
                 machine.cluster,
                 machine.id,
                 machine.peers,
@@ -82,8 +95,6 @@ final class Incarnation implements NodeListener {
                 /* level= */ 1,
                 /* idIsRandom= */ false,
                 new NodeConfig.Identity(false, null, Duration.ZERO)));
-        String quarantine = node.status().quarantine();
-        order.check(quarantine == null, "NoFalseCorruption", "a start created %s without any corruption", quarantine);
     }
 
     /**
@@ -166,7 +177,8 @@ final class Incarnation implements NodeListener {
     public String toString() {
         NodeStatus status = node.status();
         return "peer " + status.id() + " " + status.role() + " applied " + status.appliedZxid() + ", " + open
-                + " futures open, " + status.outstandingRequests() + " outstanding, missing: " + status.notReadyReason()
+                + " futures open, " + status.outstandingRequests() + " outstanding, ready: "
+                + node.health().ready() + ", " + node.admin().members()
                 + ", failure: " + status.failure();
     }
 }

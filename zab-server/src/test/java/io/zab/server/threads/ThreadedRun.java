@@ -1,70 +1,71 @@
-package io.zab.testkit.threads;
+package io.zab.server.threads;
 
 import io.zab.NodeStatus;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.server.threads.Operation.Kind;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Randoms;
 import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests what the simulator omits: complete nodes with real threads and a misbehaving application, on simulated disks
  * and an in-memory network. The seed chooses settings and faults, but thread scheduling varies, so runs are not
  * reproducible. The checks hold for any schedule in which threads occasionally run within the timeouts.
  */
-final class ThreadedRun {
+class ThreadedRun {
     private static final int FAULTS = 16;
 
-    /**
-     * The limit for every wait. It far exceeds all deadlines, and the 10 s that a node waits for a replacement
-     * snapshot.
-     */
-    private static final Duration WAIT_MAX = Duration.ofSeconds(40);
+    /** A poll that takes longer shows that the machine has stalled, and the excess does not count as waiting. */
+    private static final long POLL_NANOS_MAX = 100_000_000;
 
-    private enum FaultKind {
-        RESTART,
-        POWER_LOSS,
-        POWER_LOSS_OF_ALL,
-        DISK_FAILS,
-        DISK_LOW,
-        CUT_OFF,
-        TRANSFER,
-        APPLY_HANGS,
-        APPLY_THROWS,
-        APPLY_CLOSES,
-        SNAPSHOT_HANGS,
-        SNAPSHOT_FAILS,
-        CALLBACK_CLOSES,
-        EXECUTOR_ENDS
+    private static final Duration CALL_MAX = Duration.ofMinutes(5);
+
+    final String cluster;
+    final SplittableRandom random;
+    final InMemoryNetwork network = new InMemoryNetwork();
+    final ApplyOrderCheck order = new ApplyOrderCheck();
+    final TreeMap<Integer, Incarnation> incarnations = new TreeMap<>();
+    final List<Operation> done = new CopyOnWriteArrayList<>();
+
+    private final List<Incarnation.Machine> machines = new ArrayList<>();
+    private final Duration waitMax;
+    private int processes;
+    private long supervisedSince;
+    private volatile long polledAt = System.nanoTime();
+
+    /** Every wait fails after {@code waitMax}. */
+    ThreadedRun(long seed, Duration waitMax) {
+        this.cluster = "seed" + seed;
+        this.random = Randoms.of(seed, "threaded");
+        this.waitMax = waitMax;
     }
 
-    private final String cluster;
-    private final SplittableRandom random;
-    private final InMemoryNetwork network = new InMemoryNetwork();
-    private final ApplyOrderCheck order = new ApplyOrderCheck();
-    private final List<Incarnation.Machine> machines = new ArrayList<>();
-    private final List<Incarnation> incarnations = new ArrayList<>();
-    private final List<FaultKind> faults = new ArrayList<>(List.of(FaultKind.RESTART));
-    private final List<String> done = new ArrayList<>();
-    private int processes;
+    Stream<Operation> generateFaults() {
+        List<Kind> kinds = new ArrayList<>(List.of(Kind.RESTART));
+        Kind.faults().stream().filter(fault -> random.nextBoolean()).forEach(kinds::add);
+        return Stream.generate(() -> Operation.choose(kinds, 3, random)).limit(FAULTS);
+    }
 
-    ThreadedRun(long seed) {
-        cluster = "seed" + seed;
-        random = Randoms.of(seed, "threaded");
+    /** Starts the cluster. */
+    void begin() {
         TreeMap<PeerId, PeerAddress> peers = new TreeMap<>();
         int size = random.nextInt(4) == 0 ? 1 : 3;
         for (int id = 1; id <= size; id++) {
@@ -72,41 +73,58 @@ final class ThreadedRun {
             machines.add(new Incarnation.Machine(
                     cluster, PeerId.of(id), peers, new SimDisk("disk" + id, random.split()), network.transport(id)));
         }
-        Arrays.stream(FaultKind.values()).filter(fault -> random.nextBoolean()).forEach(faults::add);
+        IntStream.rangeClosed(1, size).forEach(this::restart);
+    }
+
+    /** Checks that the cluster works after the last operation. */
+    void finish() {
+        serve();
     }
 
     /** Executes the run; call only once. Returns the violation, or null if it passed. */
     @Nullable
-    Violation run() {
+    Violation run(Stream<Operation> operations) throws InterruptedException {
+        Thread driver = new Thread(() -> drive(operations), "driver-" + cluster);
+        driver.setDaemon(true);
+        driver.start();
+        while (driver.isAlive() && System.nanoTime() - polledAt < CALL_MAX.toNanos()) {
+            driver.join(1000);
+        }
+        order.check(!driver.isAlive(), "EveryCallReturns", "the driver hangs at %s", List.of(driver.getStackTrace()));
+        return order.broken();
+    }
+
+    private void drive(Stream<Operation> operations) {
         try {
-            machines.forEach(machine -> incarnations.add(start(machine)));
+            begin();
             serve();
-            for (int i = 0; i < FAULTS; i++) {
-                incarnations.forEach(incarnation -> incarnation.burst(random.split()));
-                inject(faults.get(random.nextInt(faults.size())), random.nextInt(incarnations.size()), random.split());
-                if (random.nextBoolean()) {
+            operations.forEachOrdered(operation -> {
+                LoggerFactory.getLogger(ThreadedRun.class).info("performing {}", operation);
+                done.add(operation);
+                SplittableRandom choices = Randoms.of(operation.variant(), cluster);
+                boolean settles = choices.nextBoolean();
+                burst(choices.split());
+                perform(operation, choices);
+                if (settles) {
                     serve();
                 }
-            }
-            serve();
+            });
+            finish();
             await(
                     "RoomComesBack",
-                    () -> incarnations.stream()
+                    () -> incarnations.values().stream()
                             .allMatch(incarnation -> incarnation.isStopped() || isIdle(incarnation)));
-            incarnations.forEach(this::end);
+            List.copyOf(incarnations.keySet()).forEach(this::stop);
             await(
                     "NoThreadIsLeft",
                     () -> Thread.getAllStackTraces().keySet().stream()
                             .noneMatch(thread -> thread.getName().startsWith("zab-" + cluster + "-")));
             order.end();
-            return order.broken();
-        } catch (Violation violation) {
-            return violation;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            // A violation that the check has thrown is already stored, and takes precedence.
             order.check(false, "NeverThrows", "%s at %s", e, List.of(e.getStackTrace()));
-            return order.broken();
         } finally {
-            for (Incarnation incarnation : incarnations) {
+            for (Incarnation incarnation : incarnations.values()) {
                 incarnation.node.close();
                 incarnation.endExecutor();
             }
@@ -121,21 +139,24 @@ final class ThreadedRun {
         return !status.ready() || status.outstandingRequests() == 0 && status.outstandingBytes() == 0;
     }
 
-    private void inject(FaultKind fault, int victim, SplittableRandom faultRandom) {
-        done.add(fault + " " + (victim + 1));
+    void perform(Operation operation, SplittableRandom choices) {
+        inject(operation.kind(), operation.target(incarnations.keySet()), choices);
+    }
+
+    void inject(Kind fault, int victim, SplittableRandom faultRandom) {
         Incarnation incarnation = incarnations.get(victim);
         int soon = faultRandom.nextInt(12);
         switch (fault) {
             case RESTART -> restart(victim);
             case POWER_LOSS -> incarnation.ledger.whileApplying(soon, () -> incarnation.disk.end(SimDisk::powerLoss));
             case POWER_LOSS_OF_ALL -> {
-                List<Incarnation> all = List.copyOf(incarnations);
+                List<Incarnation> all = List.copyOf(incarnations.values());
                 incarnation.ledger.whileApplying(soon, () -> all.forEach(each -> each.disk.end(SimDisk::powerLoss)));
             }
             case DISK_FAILS -> incarnation.disk.injectFailure(anyFailure(faultRandom));
             case DISK_LOW -> runLow(incarnation, faultRandom);
             case CUT_OFF -> cutOff(victim, faultRandom);
-            case TRANSFER -> incarnations.forEach(Incarnation::transferLeadership);
+            case TRANSFER -> incarnations.values().forEach(Incarnation::transferLeadership);
             case APPLY_HANGS -> hang(victim, faultRandom, hanging -> incarnation.ledger.whileApplying(soon, hanging));
             case APPLY_THROWS -> incarnation.ledger.whileApplying(soon, incarnation::fail);
             case APPLY_CLOSES -> incarnation.ledger.whileApplying(soon, incarnation.node::close);
@@ -151,6 +172,7 @@ final class ThreadedRun {
                 incarnation.burst(faultRandom);
                 restart(victim);
             }
+            default -> throw new IllegalArgumentException(fault + " is not a fault");
         }
     }
 
@@ -175,9 +197,11 @@ final class ThreadedRun {
 
     /** Isolates the peer for long enough that it may need a snapshot. */
     private void cutOff(int victim, SplittableRandom faultRandom) {
-        IntStream.range(0, incarnations.size())
-                .filter(other -> other != victim)
-                .forEach(other -> network.cut(victim + 1, other + 1));
+        int isolated = incarnations.get(victim).node.status().id().value();
+        incarnations.values().stream()
+                .map(each -> each.node.status().id().value())
+                .filter(other -> other != isolated)
+                .forEach(other -> network.cut(isolated, other));
         for (int left = 1 + faultRandom.nextInt(4); left > 0; left--) {
             load(faultRandom);
         }
@@ -210,54 +234,90 @@ final class ThreadedRun {
         }
     }
 
-    private void load(SplittableRandom faultRandom) {
-        incarnations.forEach(incarnation -> incarnation.burst(faultRandom));
-        await("EveryFutureEnds", () -> incarnations.stream().allMatch(Incarnation::hasAnsweredAll));
+    void burst(SplittableRandom choices) {
+        incarnations.values().forEach(incarnation -> incarnation.burst(choices));
     }
 
-    /** Waits until a request succeeds at each peer, restarting stopped nodes. */
-    private void serve() {
-        for (int i = 0; i < incarnations.size(); i++) {
-            int peer = i;
-            AtomicBoolean served = new AtomicBoolean();
-            await("AllServeAgain", () -> {
-                IntStream.range(0, incarnations.size())
-                        .filter(each -> incarnations.get(each).isStopped()
-                                || incarnations.get(each).disk.isGone())
-                        .forEach(this::restart);
-                Incarnation incarnation = incarnations.get(peer);
-                if (incarnation.hasAnsweredAll() && !served.get()) {
-                    incarnation.propose(Long.BYTES, Duration.ofSeconds(1), served::set);
+    void load(SplittableRandom choices) {
+        burst(choices);
+        await("EveryFutureEnds", () -> incarnations.values().stream().allMatch(Incarnation::hasAnsweredAll));
+    }
+
+    /** Waits until a request succeeds at each node. */
+    void serve() {
+        List.copyOf(incarnations.keySet()).forEach(this::serve);
+    }
+
+    void serve(int id) {
+        AtomicBoolean served = new AtomicBoolean();
+        supervise("AllServeAgain", () -> {
+            Incarnation incarnation = incarnations.get(id);
+            if (incarnation.hasAnsweredAll() && !served.get()) {
+                incarnation.propose(Long.BYTES, deadline(1), served::set);
+            }
+            return served.get();
+        });
+    }
+
+    /** Waits for a condition, and meanwhile restarts the nodes that a fault stops. */
+    void supervise(String invariant, BooleanSupplier reached) {
+        supervisedSince = System.nanoTime();
+        await(invariant, () -> {
+            for (int id : List.copyOf(incarnations.keySet())) {
+                if (incarnations.get(id).isStopped()
+                        || incarnations.get(id).disk.isGone()) {
+                    restart(id);
                 }
-                return served.get();
-            });
+            }
+            return reached.getAsBoolean();
+        });
+    }
+
+    /** Returns the deadline of an attempt within {@link #supervise}. It grows, so that a slow machine meets it too. */
+    Duration deadline(int firstSeconds) {
+        return Duration.ofSeconds(firstSeconds).plusNanos((System.nanoTime() - supervisedSince) / 2);
+    }
+
+    Incarnation start(int id, int number, SplittableRandom choices) {
+        Incarnation.Machine machine = machines.get(id - 1);
+        return new Incarnation(number, machine.disk(), order, choices, process -> process.startPlain(machine, choices));
+    }
+
+    /** Starts a node, and first stops it if it runs. */
+    void restart(int id) {
+        if (incarnations.containsKey(id)) {
+            stop(id);
         }
+        processes++;
+        incarnations.put(id, start(id, processes, Randoms.of(processes, cluster)));
     }
 
-    private Incarnation start(Incarnation.Machine machine) {
-        return new Incarnation(++processes, machine, order, Randoms.of(processes, cluster));
-    }
-
-    private void restart(int peer) {
-        end(incarnations.get(peer));
-        incarnations.set(peer, start(machines.get(peer)));
-    }
-
-    private void end(Incarnation incarnation) {
+    void stop(int id) {
+        Incarnation incarnation = incarnations.get(id);
         incarnation.node.close();
         incarnation.endExecutor();
         await("EveryFutureEnds", incarnation::hasAnsweredAll);
         incarnation.disk.end(SimDisk::processCrash);
+        incarnations.remove(id);
     }
 
     /** Polls, because nodes send no notification for most of these conditions. */
     private void await(String invariant, BooleanSupplier kept) {
-        long until = System.nanoTime() + WAIT_MAX.toNanos();
-        while (!kept.getAsBoolean()) {
-            order.check(System.nanoTime() - until < 0, invariant, "not within %s: %s", WAIT_MAX, incarnations);
+        long left = waitMax.toNanos();
+        for (int polls = 0; !kept.getAsBoolean(); polls++) {
+            long now = System.nanoTime();
+            left -= Math.min(now - polledAt, POLL_NANOS_MAX);
+            polledAt = now;
+            if (left < 0) {
+                order.check(false, invariant, "not within %s:%s", waitMax, describeNodes());
+            }
             order.requireUnbroken();
-            LockSupport.parkNanos(5_000_000);
+            LockSupport.parkNanos(polls < 50 ? 5_000_000 : 50_000_000);
         }
+    }
+
+    String describeNodes() {
+        return incarnations.values().stream().map(each -> "\n  " + each).collect(Collectors.joining());
     }
 
     @Override

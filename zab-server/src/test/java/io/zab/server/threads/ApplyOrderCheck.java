@@ -1,4 +1,4 @@
-package io.zab.testkit.threads;
+package io.zab.server.threads;
 
 import io.zab.Applied;
 import io.zab.NotAppliedException;

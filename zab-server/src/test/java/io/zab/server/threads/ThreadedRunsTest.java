@@ -1,4 +1,4 @@
-package io.zab.testkit.threads;
+package io.zab.server.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

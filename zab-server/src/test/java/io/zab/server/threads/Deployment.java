@@ -1,0 +1,103 @@
+package io.zab.server.threads;
+
+import io.zab.Mount;
+import io.zab.Storage;
+import io.zab.ZabNode;
+import io.zab.embedded.internal.Key;
+import io.zab.embedded.internal.Launcher;
+import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.NodeSettings;
+import io.zab.embedded.internal.TransportSettings;
+import io.zab.embedded.internal.Values;
+import io.zab.storage.Disk;
+import io.zab.testkit.disk.SimDisk;
+import io.zab.transport.Transport;
+import io.zab.transport.netty.NettyTransport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+/** What an operator has installed: each machine's disk, release and peer list. It starts nodes as the launchers do. */
+final class Deployment {
+    /** An observer with a disk and all mounts. */
+    static final int OBSERVER = 10;
+
+    /** An observer that has no disk, chooses its own id, and lacks the mounts that the workload does not use. */
+    static final int STATELESS = 11;
+
+    final Map<Integer, SimDisk> disks = new HashMap<>();
+    final Map<Integer, Release> releases = new HashMap<>();
+    final Map<Integer, List<Integer>> peerLists = new HashMap<>();
+    final boolean followsPeers;
+    final int snapshotTransactions;
+
+    // A machine without an entry above gets this release, and lists these voters.
+    Release release = Release.FIRST;
+    List<Integer> voters = List.of(1, 2, 3);
+
+    String cluster;
+    boolean joinOnly;
+
+    Deployment(String cluster, SplittableRandom random) {
+        this.cluster = cluster;
+        this.followsPeers = random.nextBoolean();
+        this.snapshotTransactions = 32 << random.nextInt(3);
+    }
+
+    Release releaseOf(int id) {
+        return releases.getOrDefault(id, release);
+    }
+
+    ManagedNode start(int id, Incarnation process, Transport transport, Mount<?, ?, ?> account) {
+        var network = new TransportSettings(NettyTransport.builder(), transport, null);
+        return new NodeSettings(settings(id), ZabNode.builder(), network).start(builder -> {
+            builder.stateMachine(process.ledger).listener(process).mount(account);
+            if (id != STATELESS) {
+                builder.storage(storageOn(process.disk.forNode()));
+                releaseOf(id).newOtherMounts().forEach(builder::mount);
+            }
+        });
+    }
+
+    private Values settings(int id) {
+        // Only this launcher needs no data directory, which would exclude the simulated disk.
+        Values values = new Values(Launcher.ZOOKEEPER);
+        values.set(Key.CLUSTER, cluster);
+        values.set(
+                Key.PEERS,
+                peerLists.getOrDefault(id, voters).stream()
+                        .map(peer -> peer + "=memory-" + peer + ":1")
+                        .collect(Collectors.joining(",")));
+        if (id != STATELESS) {
+            values.set(Key.ID, String.valueOf(id));
+        }
+        if (id >= OBSERVER) {
+            values.set(Key.OBSERVER, "true");
+        } else {
+            values.set(Key.JOIN_ONLY, String.valueOf(joinOnly));
+            values.set(Key.FOLLOW_PEERS, String.valueOf(followsPeers));
+            values.set(Key.PAYLOAD_MAX, releaseOf(id).payloadMib() + "MB");
+        }
+        values.set(Key.MEMORY_BUDGET, releaseOf(id).budgetMib() + "MB");
+        values.set(Key.LEASE, "5s");
+        values.set(Key.PROPOSE_TIMEOUT, "5s");
+        values.set(Key.SEGMENT_SIZE, "64KB");
+        values.set(Key.DISK_RESERVE, Incarnation.RESERVE_BYTES + "B");
+        values.set(Key.SNAPSHOT_TRANSACTIONS, String.valueOf(snapshotTransactions));
+        values.set(Key.SNAPSHOT_LOG_SIZE, "1MB");
+        return values;
+    }
+
+    /** The public API offers no storage on a custom disk. */
+    private static Storage storageOn(Disk disk) {
+        try {
+            var constructor = Storage.class.getDeclaredConstructor(Disk.class);
+            constructor.setAccessible(true);
+            return constructor.newInstance(disk);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Storage has no constructor that takes a Disk", e);
+        }
+    }
+}

@@ -1,0 +1,264 @@
+package io.zab.server.threads;
+
+import io.zab.ZabNode;
+import io.zab.embedded.internal.ManagedNode;
+import io.zab.server.threads.Operation.Kind;
+import io.zab.testkit.disk.SimDisk;
+import io.zab.transport.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A threaded run whose nodes have mounts, observers and changing voters. It mixes the manual's procedures with the
+ * faults. As in the Kubernetes manifests, only readiness gates a procedure, and a supervisor restarts stopped nodes.
+ */
+final class OperatedRun extends ThreadedRun {
+    final Deployment deployment;
+    final Workload workload = new Workload(order);
+
+    private final Map<Integer, Workload.Client> clients = new HashMap<>();
+    private final Map<Integer, Transport> transports = new HashMap<>();
+    private final Rollouts rollouts = new Rollouts(this);
+    private final Repairs repairs = new Repairs(this);
+    private final Resizes resizes = new Resizes(this);
+    private final Restores restores;
+    private String lastAttempt = "";
+
+    OperatedRun(long seed, Duration waitMax, Path folder) {
+        super(seed, waitMax);
+        deployment = new Deployment(cluster, random.split());
+        restores = new Restores(this, resizes, folder.resolve(cluster));
+    }
+
+    @Override
+    void begin() {
+        deployment.voters.forEach(this::restart);
+        deployment.voters.forEach(id -> awaitReady("ClusterStarts", id));
+        deployment.joinOnly = true;
+        retry("ClusterStarts", deadline -> workload.deposit(clients.get(1), deadline));
+        for (String item : Workload.ITEMS) {
+            retry(
+                    "ClusterStarts",
+                    deadline -> clients.get(1).recipes().workGroup("work").put(item, 1));
+        }
+        Stream.of(Deployment.OBSERVER, Deployment.STATELESS)
+                .filter(id -> random.nextBoolean())
+                .forEach(this::restart);
+    }
+
+    @Override
+    Incarnation start(int id, int number, SplittableRandom choices) {
+        SimDisk disk = deployment.disks.computeIfAbsent(id, any -> new SimDisk("disk" + id, choices.split()));
+        return new Incarnation(number, disk, order, choices, process -> {
+            var account = deployment.releaseOf(id).newAccount();
+            Transport transport = network.transport();
+            ManagedNode started = deployment.start(id, process, transport, account);
+            transports.put(id, transport);
+            clients.put(id, workload.join(id, started.coordination(), account));
+            return started.node();
+        });
+    }
+
+    @Override
+    void perform(Operation operation, SplittableRandom choices) {
+        int voter = operation.target(deployment.voters);
+        int any = operation.target(incarnations.keySet());
+        int withDisk = any == Deployment.STATELESS ? voter : any;
+        int observer = operation.target(List.of(Deployment.OBSERVER, Deployment.STATELESS));
+        switch (operation.kind()) {
+            case ROLL_OUT -> rollouts.upgrade(choices);
+            case UNDO_CANARY -> rollouts.undoCanary(voter, choices);
+            case UNDO_PAYLOAD -> rollouts.undoPayload(choices);
+            case UNDO_MOUNT -> rollouts.undoMount(choices);
+            case WRONG_ROLLOUT -> repairs.rollOutWrongRelease(any, choices);
+            case WRONG_VOTER -> repairs.outvote(voter, choices);
+            case WRONG_OBSERVER -> repairs.outvoteAndRepair(observer, choices);
+            case COMPARE -> repairs.compare(any);
+            case REPAIR -> repairs.repair(any, choices.nextBoolean());
+            case RESIZE -> resizes.resize(voter, choices);
+            case STALE_LIST -> resizes.startWithStaleList(voter, choices);
+            case REPLACE_DISK -> replaceDisk(withDisk);
+            case OBSERVER -> replaceObserver(observer, choices);
+            case OUTAGE -> outage(voter, choices);
+            case BACK_UP -> restores.backUp(repairs.isWrong(withDisk) ? correctVoterOtherThan(withDisk) : withDisk);
+            case RESTORE, SALVAGE -> {
+                repairs.repairWrongNode();
+                restores.restore(voter, operation.kind() == Kind.SALVAGE, choices);
+            }
+            case DISK_LOW -> inject(operation.kind(), withDisk, choices);
+            default -> inject(operation.kind(), any, choices);
+        }
+    }
+
+    private void replaceDisk(int id) {
+        serve();
+        kill(id);
+        deployment.disks.remove(id);
+        restart(id);
+        serve();
+    }
+
+    private void replaceObserver(int id, SplittableRandom choices) {
+        if (incarnations.containsKey(id)) {
+            kill(id);
+            load(choices);
+        }
+        restart(id);
+    }
+
+    /** A voter misses more than two snapshots, and returns just as another one goes down. */
+    private void outage(int id, SplittableRandom choices) {
+        serve();
+        kill(id);
+        int other = correctVoterOtherThan(id);
+        writeSnapshots(other, choices);
+        kill(other);
+        restart(id);
+        loadUntil(Duration.ofSeconds(5), () -> isReady(id), choices);
+        load(choices);
+        restart(other);
+    }
+
+    /** Writes enough for three snapshots. */
+    void writeSnapshots(int id, SplittableRandom choices) {
+        int goal = order.seen() + 3 * deployment.snapshotTransactions;
+        supervise("QuorumServes", () -> {
+            Incarnation writer = incarnations.get(id);
+            if (writer.hasAnsweredAll()) {
+                for (int i = 0; i < 16; i++) {
+                    writer.propose(2048 << choices.nextInt(2), deadline(5), applied -> {});
+                }
+            }
+            return order.seen() >= goal;
+        });
+    }
+
+    @Override
+    void burst(SplittableRandom choices) {
+        super.burst(choices);
+        for (int id : incarnations.keySet()) {
+            workload.submit(clients.get(id));
+            if (!repairs.mayServeWrongState(id)) {
+                workload.track(workload.read(clients.get(id), Workload.DEADLINE));
+            }
+        }
+    }
+
+    /** Gives the cluster time for something that need not happen. */
+    void loadUntil(Duration limit, BooleanSupplier happened, SplittableRandom choices) {
+        long until = System.nanoTime() + limit.toNanos();
+        load(choices);
+        supervise("TimePasses", () -> happened.getAsBoolean() || System.nanoTime() - until > 0);
+    }
+
+    @Override
+    void serve(int id) {
+        if (repairs.isWrong(id)) {
+            supervise("AllServeAgain", () -> node(id).status().voter());
+        } else {
+            super.serve(id);
+            retry("AllServeAgain", deadline -> workload.read(clients.get(id), deadline));
+            awaitReady("AllServeAgain", id);
+        }
+    }
+
+    @Override
+    void finish() {
+        repairs.repairWrongNode();
+        serve();
+        long jobRuns = workload.jobRuns();
+        int voter = deployment.voters.get(0);
+        supervise("EveryFutureEnds", workload::hasAnsweredAll);
+        supervise("JobsResume", () -> workload.jobRuns() > jobRuns);
+        supervise("EveryMessageIsHandled", workload::hasHandledAll);
+        supervise("EveryItemHasAnOwner", workload::ownsAllItems);
+        retry("LocksResume", deadline -> workload.lock(clients.get(voter), deadline), granted -> granted);
+        repairs.compare(voter);
+    }
+
+    /** Ends a process without a leadership transfer or the release of its holds. */
+    private void kill(int id) {
+        transports.get(id).close();
+        incarnations.get(id).disk.end(SimDisk::processCrash);
+        stop(id);
+    }
+
+    void deploy(int id, Release release) {
+        deployment.releases.put(id, release);
+        restart(id);
+    }
+
+    ZabNode node(int id) {
+        return incarnations.get(id).node;
+    }
+
+    int activeVersion(int id) {
+        return clients.get(id).account().activeVersion();
+    }
+
+    int correctVoterOtherThan(int id) {
+        return deployment.voters.stream()
+                .filter(other -> other != id && !repairs.isWrong(other))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    boolean isReady(int id) {
+        return node(id).health().ready().ok();
+    }
+
+    /** As the manual says, this does not wait for a node that is out of service. */
+    void awaitReady(String invariant, int id) {
+        supervise(invariant, () -> repairs.isWrong(id) || isReady(id));
+    }
+
+    @Override
+    void supervise(String invariant, BooleanSupplier reached) {
+        super.supervise(invariant, () -> {
+            repairs.checkLastComparisons();
+            return reached.getAsBoolean();
+        });
+    }
+
+    <T> void retry(String invariant, Function<Duration, CompletableFuture<T>> request) {
+        retry(invariant, request, result -> true);
+    }
+
+    /** Repeats a request until its result is accepted, because a pending fault or a stall may fail any attempt. */
+    <T> void retry(String invariant, Function<Duration, CompletableFuture<T>> request, Predicate<T> accepted) {
+        var attempt = new AtomicReference<>(request.apply(Duration.ofSeconds(10)));
+        supervise(invariant, () -> {
+            if (!attempt.get().isDone()) {
+                return false;
+            }
+            try {
+                T result = attempt.get().join();
+                if (accepted.test(result)) {
+                    return true;
+                }
+                lastAttempt = "\n  last attempt: " + result;
+            } catch (CompletionException e) {
+                lastAttempt = "\n  last attempt: " + e.getCause();
+            }
+            attempt.set(request.apply(deadline(10)));
+            return false;
+        });
+        lastAttempt = "";
+    }
+
+    @Override
+    String describeNodes() {
+        return super.describeNodes() + lastAttempt;
+    }
+}

@@ -1,0 +1,145 @@
+package io.zab.server.threads;
+
+import io.zab.Backups;
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.Zxid;
+import io.zab.recipes.Coordination;
+import io.zab.storage.DiskFile;
+import io.zab.testkit.disk.SimDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Takes backups, and replaces the cluster with one that is restored from a backup or a salvaged directory. */
+final class Restores {
+    private final OperatedRun run;
+    private final Resizes resizes;
+    private final Path prefix;
+    private int files;
+
+    /** Ahead of the clock, so that a restore does not wait for it. */
+    private long epochAbove = 200_000_000;
+
+    Restores(OperatedRun run, Resizes resizes, Path prefix) {
+        this.run = run;
+        this.resizes = resizes;
+        this.prefix = prefix;
+    }
+
+    private Path newPath() {
+        return Path.of(prefix + "-" + ++files);
+    }
+
+    Path backUp(int id) {
+        long acknowledged = run.workload.acknowledgedBalance();
+        AtomicReference<Path> file = new AtomicReference<>();
+        run.retry("BackupCompletes", deadline -> {
+            file.set(newPath());
+            return run.node(id).admin().backup(file.get(), deadline);
+        });
+        Account account = new Account(false);
+        Backups.load(file.get(), Mount.of(1, Account.NAME, run.deployment.release.version(), Codec.longs(), account));
+        run.order.check(
+                !account.state().wrong() && account.state().balance() >= acknowledged,
+                "BackupIsCorrect",
+                "the backup of node %d holds %s after %d deposits were acknowledged",
+                id,
+                account.state(),
+                acknowledged);
+        return file.get();
+    }
+
+    /** The callers pause first, so the restore must lose none of their writes. */
+    void restore(int id, boolean salvaged, SplittableRandom choices) {
+        Deployment deployment = run.deployment;
+        run.supervise("EveryFutureEnds", run.workload::hasAnsweredAll);
+        run.serve();
+        Path backup = backUp(id);
+        List<Integer> nodes = List.copyOf(run.incarnations.descendingKeySet());
+        nodes.forEach(run::stop);
+        try {
+            Path file = salvaged ? salvage(choices) : backup;
+            Path directory = newPath();
+            deployment.cluster = run.cluster + "-restored" + files;
+            epochAbove += 100_000;
+            Backups.restore(file, directory, deployment.cluster, id, Backups.verify(file), epochAbove);
+            deployment.disks.clear();
+            deployment.disks.put(id, toDisk(directory, choices));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        deployment.voters.forEach(run::restart);
+        if (!deployment.followsPeers) {
+            resizes.request(
+                    id, deployment.voters.stream().filter(other -> other != id).toList(), List.of());
+        }
+        resizes.awaitVoters();
+        nodes.stream().filter(other -> other >= Deployment.OBSERVER).forEach(run::restart);
+    }
+
+    /** Salvages the voter with the highest zxid, with or without the application's code. */
+    private Path salvage(SplittableRandom choices) throws IOException {
+        TreeMap<Zxid, Path> directories = new TreeMap<>();
+        for (int id : run.deployment.voters) {
+            Path directory = toDirectory(run.deployment.disks.get(id));
+            directories.put(Backups.planSalvage(directory).zxid(), directory);
+        }
+        Path survivor = directories.lastEntry().getValue();
+        Path file = newPath();
+        if (choices.nextBoolean()) {
+            Backups.salvageUpTo(survivor, Backups.planSalvage(survivor, directories.lastKey()), file);
+        } else {
+            List<Mount<?, ?, ?>> mounts = new ArrayList<>(run.deployment.release.newOtherMounts());
+            mounts.add(run.deployment.release.newAccount());
+            mounts.add(Coordination.create().mount());
+            Backups.salvage(survivor, new RecordingMachine(run.order, choices), mounts, file);
+        }
+        return file;
+    }
+
+    private Path toDirectory(SimDisk disk) throws IOException {
+        Path directory = newPath();
+        Files.createDirectories(directory.resolve("snapshots"));
+        for (String name : disk.files()) {
+            try (DiskFile file = disk.open(name, false)) {
+                ByteBuffer bytes = ByteBuffer.allocate(disk.size(name));
+                file.read(0, bytes);
+                Files.createDirectories(directory.resolve(name).getParent());
+                Files.write(directory.resolve(name), bytes.array());
+            }
+        }
+        return directory;
+    }
+
+    private static SimDisk toDisk(Path directory, SplittableRandom choices) throws IOException {
+        SimDisk disk = new SimDisk("restored", choices.split());
+        copyFolder(directory, "", disk);
+        return disk;
+    }
+
+    private static void copyFolder(Path directory, String folder, SimDisk disk) throws IOException {
+        disk.createFolder(folder);
+        try (var entries = Files.newDirectoryStream(directory.resolve(folder))) {
+            for (Path entry : entries) {
+                String name = (folder.isEmpty() ? "" : folder + "/") + entry.getFileName();
+                if (Files.isDirectory(entry)) {
+                    copyFolder(directory, name, disk);
+                } else {
+                    try (DiskFile file = disk.open(name, true)) {
+                        file.write(0, ByteBuffer.wrap(Files.readAllBytes(entry)));
+                        file.sync();
+                    }
+                }
+            }
+        }
+        disk.syncDirectory(folder);
+    }
+}

@@ -1,0 +1,93 @@
+package io.zab.server.threads;
+
+import io.zab.StartException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Rolls correct releases out and back, one node at a time. */
+final class Rollouts {
+    private static final String UNDONE = "UndoneRolloutServesAgain";
+
+    private final OperatedRun run;
+
+    /** No id is used twice, because a mount becomes active once every voter has run with it. */
+    private int lastMount = 1;
+
+    Rollouts(OperatedRun run) {
+        this.run = run;
+    }
+
+    void upgrade(SplittableRandom choices) {
+        Release current = run.deployment.release;
+        Release next = switch (choices.nextInt(3)) {
+            case 0 -> current.withNextVersion();
+            case 1 -> current.withMount(++lastMount);
+            default -> current.withLimits(Math.min(4, current.payloadMib() + 1), choices.nextInt(307, 400));
+        };
+        run.serve();
+        rollOut("RolloutCompletes", next, choices);
+        run.deployment.release = next;
+        run.deployment.releases.clear();
+        int voter = run.correctVoterOtherThan(0);
+        run.supervise(
+                "ReleaseBecomesActive",
+                () -> run.activeVersion(voter) == next.version()
+                        && run.node(voter).payloadBytesMax() == next.payloadMib() << 20);
+    }
+
+    /** Observers go first, because one that returns with a lower version than the active one stops. */
+    private void rollOut(String invariant, Release release, SplittableRandom choices) {
+        for (int id : List.copyOf(run.incarnations.descendingKeySet())) {
+            run.burst(choices);
+            run.deploy(id, release);
+            run.awaitReady(invariant, id);
+        }
+    }
+
+    void undoCanary(int id, SplittableRandom choices) {
+        run.serve();
+        run.deploy(id, run.deployment.release.withMount(++lastMount));
+        run.awaitReady("RolloutCompletes", id);
+        run.load(choices);
+        undo(List.of(id));
+    }
+
+    void undoPayload(SplittableRandom choices) {
+        Release current = run.deployment.release;
+        rollOutAndUndo(current.withLimits(choices.nextInt(12, 17), current.budgetMib()), choices);
+    }
+
+    void undoMount(SplittableRandom choices) {
+        rollOutAndUndo(run.deployment.release.withMount(++lastMount), choices);
+    }
+
+    /** A voter may halt the rollout by refusing to start or to become ready. */
+    private void rollOutAndUndo(Release release, SplittableRandom choices) {
+        run.serve();
+        List<Integer> reached = new ArrayList<>();
+        for (int id : run.deployment.voters) {
+            reached.add(0, id);
+            try {
+                run.deploy(id, release);
+            } catch (StartException refused) {
+                break;
+            }
+            run.loadUntil(Duration.ofSeconds(20), () -> run.isReady(id), choices);
+            if (!run.isReady(id)) {
+                break;
+            }
+        }
+        run.loadUntil(Duration.ofSeconds(3), () -> false, choices);
+        undo(reached);
+    }
+
+    private void undo(List<Integer> nodes) {
+        for (int id : nodes) {
+            run.deploy(id, run.deployment.release);
+            run.awaitReady(UNDONE, id);
+        }
+        List.copyOf(run.incarnations.keySet()).forEach(id -> run.awaitReady(UNDONE, id));
+    }
+}
