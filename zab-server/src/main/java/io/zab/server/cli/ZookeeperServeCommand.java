@@ -12,6 +12,7 @@ import io.zab.server.node.UnknownPathRoute;
 import io.zab.server.page.NodePage;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import io.zab.server.zookeeper.MyidTag;
 import io.zab.server.zookeeper.ZooConfig;
 import io.zab.server.zookeeper.ZookeeperNode;
 import io.zab.transport.netty.NettyTransport;
@@ -123,6 +124,7 @@ final class ZookeeperServeCommand extends ServingCommand {
         }
         tree = values.path(Key.ZK_IMPORT_FILE).orElse(null);
         ZooConfig config = ZooConfig.read(nonEmpty("ZOO_CFG", file), System.getProperties());
+        MyidTag.install(config);
         ZkServerBuilder server = config.server().failOverWithinSessions(!values.has(Key.FOLLOWER_TIMEOUT));
         ZookeeperNode.fitTree(
                 config,

@@ -38,6 +38,12 @@ final class DataFolders {
     static Path choose(Setting setting, List<String> warnings) {
         List<Path> folders = readings(setting);
         if (folders.size() == 1) {
+            if (setting.literalPaths().isEmpty()
+                    && !setting.value().equals(TextFiles.clean(setting.raw()).strip())) {
+                warnings.add(
+                        setting.name() + " has quotes or a comment, which ZooKeeper would take for a part of the path;"
+                                + " using " + show(folders.get(0)) + ". Write only the path");
+            }
             return folders.get(0);
         }
         List<Path> used =

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * This server's place among the {@code server.N} entries.
  *
  * @param nodeId zab's id for this server
+ * @param myid the N of its entry, or 1 if it is standalone
  * @param standalone whether it has no peers, and so opens no port for them
  * @param bindHost where it listens for peers, if not at its own entry
  * @param client the address after the semicolon of its entry, or null
  */
 record Ensemble(
         int nodeId,
+        long myid,
         List<PeerAddress> voters,
         boolean observer,
         boolean standalone,
@@ -69,7 +71,7 @@ record Ensemble(
         }
         String host = own.address().host();
         String bindHost = ServerLine.isWildcard(host) ? host : allInterfaces ? ServerLine.ALL_INTERFACES : null;
-        return new Ensemble(own.address().peer().value(), voters, own.observer(), false, bindHost, own.client());
+        return new Ensemble(own.address().peer().value(), myid, voters, own.observer(), false, bindHost, own.client());
     }
 
     /**
@@ -77,7 +79,7 @@ record Ensemble(
      * directory. With their own ids, each would remain the only voter of its own tree.
      */
     private static Ensemble alone(String host, int port, @Nullable InetSocketAddress client) {
-        return new Ensemble(1, List.of(new PeerAddress(new PeerId(1), host, port)), false, true, null, client);
+        return new Ensemble(1, 1, List.of(new PeerAddress(new PeerId(1), host, port)), false, true, null, client);
     }
 
     private static void addDynamicFile(Settings settings, Path configDir, List<String> warnings) {

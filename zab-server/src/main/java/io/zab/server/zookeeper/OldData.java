@@ -77,8 +77,9 @@ final class OldData {
         if (!Files.exists(marker) || !hasState && config.ensemble.voters().size() == 1 && !config.ensemble.observer()) {
             throw refused(files.get(0).getParent()
                     + " holds ZooKeeper's data, which has not been imported according to " + marker
-                    + ". If the cluster has run on zab, as before a restore, do not import that outdated data: move"
-                    + " version-2 away. Otherwise stop ZooKeeper, run"
+                    + ". If zab served the clients last, as before a restore, do not import it: move version-2 away."
+                    + " If ZooKeeper did, as in a migration or after export-back, version-2 has the newest writes. Then stop ZooKeeper,"
+                    + (hasState ? " move " + config.nodeDir() + " away on every node," : "") + " run"
                     + " zookeeper export --from " + config.dataDir
                     + (config.dataLogDir.equals(config.dataDir) ? "" : " --log-dir " + config.dataLogDir)
                     + " --out tree.bin on its most recent server, and start every node with --import tree.bin."

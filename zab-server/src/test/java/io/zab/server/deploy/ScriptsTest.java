@@ -186,7 +186,7 @@ class ScriptsTest {
                 <configuration>
                   <appender name="FILE" class="ch.qos.logback.core.FileAppender">
                     <file>${zookeeper.log.dir}/trail</file>
-                    <encoder><pattern>%m%n</pattern></encoder>
+                    <encoder><pattern>[myid:%X{myid}] %m%n</pattern></encoder>
                   </appender>
                   <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" level="INFO"><appender-ref ref="FILE"/></logger>
                   <root level="WARN"/>
@@ -194,7 +194,11 @@ class ScriptsTest {
                 """);
         zab.sh(0, "zkServer.sh start; zkServer.sh stop");
 
-        assertThat(zab.home.resolve("logs/trail")).content().containsOnlyOnce("serverStart");
+        assertThat(zab.home.resolve("logs/trail"))
+                .content()
+                .containsOnlyOnce("serverStart")
+                .contains("[myid:1]")
+                .doesNotContain("[myid:]");
     }
 
     @Test

@@ -56,6 +56,16 @@ class OldDataTest {
     }
 
     @Test
+    void refusalAfterAnExportBackExplainsHowToKeepZookeepersWrites() throws IOException {
+        create("data/version-2/log.fa400000028");
+        create("data/zab/identity");
+
+        assertThatThrownBy(() -> oldData().check(false))
+                .hasMessageContainingAll("export-back", "move " + directory.resolve("data/zab") + " away", "--import")
+                .hasMessageNotContaining("outdated");
+    }
+
+    @Test
     void importFileInZooCfgNamesTheVariableThatWorks() {
         zooCfg.put("zab.zookeeper.import-file", "tree.bin");
 

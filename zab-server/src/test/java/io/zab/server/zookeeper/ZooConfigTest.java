@@ -136,7 +136,7 @@ class ZooConfigTest {
         assertThat(voters(config)).containsExactly("1=a:2888", "2=b:2888");
         assertThat(config.clientAddress).isEqualTo(at("0.0.0.0", 2181));
         assertThat(config.sessionMin).hasSeconds(1);
-        assertThat(config.warnings).isEmpty();
+        assertThat(config.warnings).singleElement().asString().contains("dataDir has quotes or a comment");
     }
 
     @Test

@@ -107,14 +107,21 @@ public final class ExportBackCommand extends Command {
         steps.add(
                 "Move version-2 out of dataDir and dataLogDir. If ZooKeeper cannot read the export, it falls back to any old tree there.");
         steps.add("Copy the export's version-2 into dataDir, owned by ZooKeeper's user. Keep myid.");
+        steps.add("Move the folder zab out of dataDir, and keep it as a backup. It will lack ZooKeeper's writes.");
+        steps.add("In zoo.cfg, remove quotes and trailing comments, or ZooKeeper may start empty in another dataDir."
+                + " With server.N, it also needs initLimit and syncLimit.");
         long wholeMib = (recordBytes + HEADER_BYTES) / MIB;
         if (wholeMib > 0) {
             steps.add(
                     "A node has " + recordBytes + " bytes, so add -Djute.maxbuffer=" + (wholeMib + 1) * MIB
                             + " or more to SERVER_JVMFLAGS, and to the Java clients that read it. ZooKeeper ignores that key in zoo.cfg.");
         }
-        steps.add("Start ZooKeeper. Before you start the clients, check that srvr shows a Zxid of at least "
-                + Zxids.format(firstZxid) + ".");
+        steps.add(
+                "Start ZooKeeper. Before you start the clients, check that srvr shows a Zxid of at least "
+                        + Zxids.format(firstZxid)
+                        + ". If it is lower, ZooKeeper has not read the export: stop it, check dataDir in its log, and repeat these steps.");
+        text.println("ZooKeeper will start at the higher zxid " + Zxids.format(firstZxid)
+                + ", because it refuses clients that have seen a later one than its own.");
         text.println(
                 "A node may lack the last writes, so use the export with the highest last zxid. On every ZooKeeper server:");
         for (int i = 0; i < steps.size(); i++) {

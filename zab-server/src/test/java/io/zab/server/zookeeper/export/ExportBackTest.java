@@ -138,6 +138,17 @@ class ExportBackTest {
     }
 
     @Test
+    void printsTheStepsForZabsFolderAndZooCfgAndExplainsTheHigherZxid() throws Exception {
+        assertThat(export(ExitStatus.DONE, backup, directory.resolve("data")).out())
+                .contains(
+                        "Move the folder zab",
+                        "quotes",
+                        "initLimit and syncLimit",
+                        "If it is lower",
+                        "refuses clients");
+    }
+
+    @Test
     void printsTheFlagForALargeNodeAndTheStepsThatHideTheOldTree() throws Exception {
         assertThat(export(ExitStatus.DONE, backup, directory.resolve("data")).out())
                 .contains("-Djute.maxbuffer=2097152", "SERVER_JVMFLAGS", "Move version-2 out of");
