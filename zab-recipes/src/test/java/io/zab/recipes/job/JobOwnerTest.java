@@ -3,7 +3,12 @@ package io.zab.recipes.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.DeadlinePassedException;
+import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.state.Application;
@@ -14,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class JobOwnerTest {
     private static final Schedule OFTEN = Schedule.every(Duration.ofSeconds(10));
@@ -184,6 +190,31 @@ class JobOwnerTest {
         job.advanceTo(31);
         assertThat(job.seconds()).containsExactly(10L, 20L, 30L);
         assertThat(job.starts).extracting(ScriptedJob.Start::node).containsExactly(2, 3, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, INFO INFO", "60, INFO ERROR INFO"})
+    void renamedApplicationLogsItsTakeoverAndAnErrorOnlyIfTheOwnerStays(int overlapSeconds, String levels) {
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.INFO);
+        try {
+            deployWithDefaultName(2, "blue", DAILY);
+            deployWithDefaultName(3, "green", DAILY);
+            cluster.advance(Duration.ofSeconds(overlapSeconds));
+            kill(2);
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(lines);
+        }
+        assertThat(nodes()).containsExactly(3);
+        assertThat(lines.list)
+                .filteredOn(line -> line.getFormattedMessage().contains(ScriptedJob.NAME))
+                .extracting(line -> line.getLevel().toString())
+                .containsExactly(levels.split(" "));
     }
 
     @Test

@@ -126,7 +126,10 @@ public final class Jobs implements StateListener, SharedClock {
         if (refusal != null && nextConflictErrorAt.containsKey(runner.name)) {
             waiter.done(refusal.toException());
         } else {
-            nextConflictErrorAt.remove(runner.name);
+            if (nextConflictErrorAt.remove(runner.name) != null) {
+                LOG.info(
+                        "No other application owns {} any more, so this node will run it", JobState.named(runner.name));
+            }
             client.gate(Feature.JOBS).whenOpen(waiter);
         }
     }
@@ -204,6 +207,14 @@ public final class Jobs implements StateListener, SharedClock {
         long now = client.scheduler().now();
         if (!(cause instanceof NameConflictException)) {
             warnOfDelay(name, String.valueOf(cause.getMessage()));
+        } else if (!nextConflictErrorAt.containsKey(name) && state.ownerMayLapse(name, client.origin())) {
+            // The session of a killed instance outlives it, so this may be no conflict.
+            nextConflictErrorAt.put(name, now + 2 * client.settings().lease().toNanos());
+            checkDeferredSoon(name);
+            LOG.info(
+                    "This node stands by for {} until the sessions of application {} have ended",
+                    JobState.named(name),
+                    Checks.quote(state.ownerOf(name).name()));
         } else if (now >= nextConflictErrorAt.getOrDefault(name, now)) {
             nextConflictErrorAt.put(name, now + CONFLICT_GAP_NANOS);
             checkDeferredSoon(name);
