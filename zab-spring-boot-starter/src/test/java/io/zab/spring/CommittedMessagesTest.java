@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,29 @@ class CommittedMessagesTest {
             commit(() -> send(1, 3));
             assertRollsBack(LimitExceededException.class, () -> send(3, 4));
             assertReceives(3);
+        });
+    }
+
+    @Test
+    void committingTransactionHoldsItsCapacityUntilItEnds() {
+        run(application(), () -> {
+            createQueue(4);
+            assertRollsBack(ArithmeticException.class, () -> {
+                send(1, 3);
+                register(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        assertThat(CompletableFuture.runAsync(() -> commit(() -> send(3, 5))))
+                                .failsWithin(Contexts.DEADLINE)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(LimitExceededException.class);
+                        throw new ArithmeticException();
+                    }
+                });
+            });
+            commit(() -> send(1, 3));
+            commit(() -> send(3, 4));
+            assertReceives(4);
         });
     }
 

@@ -232,6 +232,39 @@ class TransactionsTest {
         }
     }
 
+    public record Placed(UUID id) {}
+
+    public class Shipping {
+        @Transactional
+        @ZabListener("placed")
+        public void ship(Placed event) {
+            if (database.update("insert into handled values(?) on conflict do nothing", event.id()) == 1) {
+                database.update("insert into shipments values(?)", event.id());
+            }
+        }
+    }
+
+    @Test
+    void listenerOfTheOutboxSkipsARepeatedMessage() {
+        database.execute(
+                "set mode PostgreSQL; create table handled(id uuid primary key); create table shipments(id uuid)");
+        UUID repeated = UUID.randomUUID();
+        UUID last = UUID.randomUUID();
+        application()
+                .withUserConfiguration(Advice.class)
+                .withBean(Shipping.class, Shipping::new)
+                .run(context -> {
+                    for (UUID id : List.of(repeated, repeated, last)) {
+                        context.getBean(ZabTemplate.class).send("placed", new Placed(id));
+                    }
+                    String shipped = "select id from shipments";
+                    await(
+                            "the last is shipped",
+                            () -> database.queryForList(shipped, UUID.class).contains(last));
+                    assertThat(database.queryForList(shipped, UUID.class)).containsExactlyInAnyOrder(repeated, last);
+                });
+    }
+
     @Test
     void outboxSendsARowOnceAlthoughItsRelayFailedBeforeTheDelete() {
         UUID id = UUID.randomUUID();

@@ -69,6 +69,9 @@ public final class SendBuffer implements AutoCloseable {
 
     // All guarded by the lock.
     private final Map<String, Backlog> backlogs = new HashMap<>();
+    /** By queue, the offers that have passed the capacity check and wait for the outcome of their transaction. */
+    private final Map<String, Set<PreparedOffer>> committing = new HashMap<>();
+
     private final List<Attempt> round = new ArrayList<>();
     /** Why the node rejected an offer of the last round. */
     private @Nullable NotAppliedException rejection;
@@ -123,7 +126,17 @@ public final class SendBuffer implements AutoCloseable {
     }
 
     void release(List<PreparedOffer> offers) {
-        locked(() -> offers.forEach(offer -> reservedBytes -= offer.heapBytes()));
+        locked(() -> offers.forEach(offer -> {
+            reservedBytes -= offer.heapBytes();
+            endCommit(offer);
+        }));
+    }
+
+    private void endCommit(PreparedOffer offer) {
+        committing.computeIfPresent(offer.queue(), (queue, offers) -> {
+            offers.remove(offer);
+            return offers.isEmpty() ? null : offers;
+        });
     }
 
     /** Throws if a transaction with these offers should roll back. */
@@ -136,7 +149,10 @@ public final class SendBuffer implements AutoCloseable {
                     throw new NotAppliedException("Not applied: " + offer.describeUnsupported());
                 }
             }
-            offers.stream().collect(Collectors.groupingBy(PreparedOffer::queue)).forEach(this::requireCapacity);
+            offers.stream().collect(Collectors.groupingBy(PreparedOffer::queue)).forEach((queue, ofQueue) -> {
+                requireCapacity(queue, ofQueue);
+                committing.computeIfAbsent(queue, any -> new HashSet<>()).addAll(ofQueue);
+            });
             if (closing) {
                 throw new NodeClosedException("Not applied: the application is shutting down. Use another instance");
             }
@@ -153,6 +169,13 @@ public final class SendBuffer implements AutoCloseable {
             Backlog ahead = backlogs.getOrDefault(queue, new Backlog());
             var forecast = PreparedOffer.forecast(offers, ahead.entries.size(), ahead.valueBytes, 1);
             Refusal refusal = forecast.refusal();
+            Set<PreparedOffer> others = committing.get(queue);
+            if (refusal == null && others != null && !forecast.consumed()) {
+                long bytes = ahead.valueBytes
+                        + others.stream().mapToLong(PreparedOffer::valueBytes).sum();
+                refusal = PreparedOffer.forecast(offers, (long) ahead.entries.size() + others.size(), bytes, 1)
+                        .refusal();
+            }
             if (refusal == null) {
                 return;
             }
@@ -174,6 +197,7 @@ public final class SendBuffer implements AutoCloseable {
         Set<String> queues = new HashSet<>();
         locked(() -> {
             for (PreparedOffer offer : offers) {
+                endCommit(offer);
                 Backlog backlog = backlogs.computeIfAbsent(offer.queue(), any -> new Backlog());
                 backlog.entries.add(new Entry(sequence++, offer, backlog, receipt));
                 backlog.valueBytes += offer.valueBytes();
