@@ -32,6 +32,8 @@ final class Deployment {
     final Map<Integer, List<Integer>> peerLists = new HashMap<>();
     final boolean followsPeers;
     final int snapshotTransactions;
+    private final boolean fewRequests;
+    private final boolean waitsForRoom;
 
     // A machine without an entry above gets this release, and lists these voters.
     Release release = Release.FIRST;
@@ -44,6 +46,8 @@ final class Deployment {
         this.cluster = cluster;
         this.followsPeers = random.nextBoolean();
         this.snapshotTransactions = 32 << random.nextInt(3);
+        this.fewRequests = random.nextBoolean();
+        this.waitsForRoom = random.nextBoolean();
     }
 
     Release releaseOf(int id) {
@@ -81,6 +85,11 @@ final class Deployment {
             values.set(Key.PAYLOAD_MAX, releaseOf(id).payloadMib() + "MB");
         }
         values.set(Key.MEMORY_BUDGET, releaseOf(id).budgetMib() + "MB");
+        if (fewRequests) {
+            values.set(Key.OUTSTANDING_REQUESTS, "32");
+            values.set(Key.OUTSTANDING_SIZE, "16MB");
+        }
+        values.set(Key.WAIT_FOR_ROOM, String.valueOf(waitsForRoom));
         values.set(Key.LEASE, "5s");
         values.set(Key.PROPOSE_TIMEOUT, "5s");
         values.set(Key.SEGMENT_SIZE, "64KB");

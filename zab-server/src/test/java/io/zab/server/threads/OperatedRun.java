@@ -96,6 +96,7 @@ final class OperatedRun extends ThreadedRun {
                 repairs.repairWrongNode();
                 restores.restore(voter, operation.kind() == Kind.SALVAGE, choices);
             }
+            case MISTAKES -> Mistakes.make(this, any, restores.newPath());
             case DISK_LOW -> inject(operation.kind(), withDisk, choices);
             default -> inject(operation.kind(), any, choices);
         }
@@ -185,6 +186,13 @@ final class OperatedRun extends ThreadedRun {
         supervise("EveryItemHasAnOwner", workload::ownsAllItems);
         retry("LocksResume", deadline -> workload.lock(clients.get(voter), deadline), granted -> granted);
         repairs.compare(voter);
+    }
+
+    /** Also closes the transport, because a node's threads can outlive {@code close()} on a stalled machine. */
+    @Override
+    void stop(int id) {
+        super.stop(id);
+        transports.get(id).close();
     }
 
     /** Ends a process without a leadership transfer or the release of its holds. */

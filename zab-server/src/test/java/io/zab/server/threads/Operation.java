@@ -42,6 +42,7 @@ record Operation(Kind kind, int node, int variant) {
         BACK_UP,
         RESTORE,
         SALVAGE,
+        MISTAKES,
 
         WRONG_ROLLOUT,
         WRONG_VOTER,

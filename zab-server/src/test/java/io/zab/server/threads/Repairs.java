@@ -6,6 +6,7 @@ import io.zab.ReplicaComparison;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Deploys wrong releases, and compares and repairs replicas. At most one node is wrong at a time. */
 final class Repairs {
@@ -86,10 +87,12 @@ final class Repairs {
 
     void repair(int id, boolean forced) {
         int source = run.correctVoterOtherThan(id);
+        // A forced repair waits for a comparison that no other cuts short, which a slow machine may never give it.
+        AtomicBoolean forceOnce = new AtomicBoolean(forced);
         run.retry("RepairCompletes", deadline -> {
             ClusterAdmin admin = run.node(source).admin();
             PeerId target = run.node(id).status().id();
-            return forced
+            return forceOnce.getAndSet(false)
                     ? admin.forceRepair(target, PeerId.of(source), deadline)
                     : admin.repair(target, PeerId.of(source), deadline);
         });

@@ -34,7 +34,7 @@ final class Restores {
         this.prefix = prefix;
     }
 
-    private Path newPath() {
+    Path newPath() {
         return Path.of(prefix + "-" + ++files);
     }
 
@@ -45,16 +45,20 @@ final class Restores {
             file.set(newPath());
             return run.node(id).admin().backup(file.get(), deadline);
         });
+        checkAccount(file.get(), acknowledged);
+        return file.get();
+    }
+
+    private void checkAccount(Path source, long acknowledged) {
         Account account = new Account(false);
-        Backups.load(file.get(), Mount.of(1, Account.NAME, run.deployment.release.version(), Codec.longs(), account));
+        Backups.load(source, Mount.of(1, Account.NAME, run.deployment.release.version(), Codec.longs(), account));
         run.order.check(
                 !account.state().wrong() && account.state().balance() >= acknowledged,
                 "BackupIsCorrect",
-                "the backup of node %d holds %s after %d deposits were acknowledged",
-                id,
+                "%s holds %s after %d deposits were acknowledged",
+                source,
                 account.state(),
                 acknowledged);
-        return file.get();
     }
 
     /** The callers pause first, so the restore must lose none of their writes. */
@@ -93,6 +97,7 @@ final class Restores {
             directories.put(Backups.planSalvage(directory).zxid(), directory);
         }
         Path survivor = directories.lastEntry().getValue();
+        checkAccount(survivor, run.workload.acknowledgedBalance());
         Path file = newPath();
         if (choices.nextBoolean()) {
             Backups.salvageUpTo(survivor, Backups.planSalvage(survivor, directories.lastKey()), file);
