@@ -35,6 +35,9 @@ final class Incarnation implements NodeListener {
     final RecordingMachine ledger;
     final ZabNode node;
 
+    /** A disk that fails while the mounts are restored or repaired can be reported as a failed state machine. */
+    volatile boolean mounted;
+
     private final ApplyOrderCheck order;
     private final int number;
     private final ThreadPoolExecutor executor =
@@ -164,7 +167,7 @@ final class Incarnation implements NodeListener {
         boolean excused = switch (change.reason()) {
             case CLOSED -> true;
             case STORAGE_FAILED -> disk.hasFailed();
-            case STATE_MACHINE_FAILED -> mayFail;
+            case STATE_MACHINE_FAILED -> mayFail || (mounted && disk.hasFailed());
             default -> false;
         };
         order.check(change.to() != Role.STOPPED || excused, "StopsForACause", "process %d: %s", number, change);
