@@ -8,10 +8,32 @@ import io.zab.Zxid;
 import io.zab.runtime.mount.Announcement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CheckRecordTest {
+    private static void assertBytes(CheckRecord record, String hex) {
+        byte[] bytes = HexFormat.of().parseHex("ffffffff" + hex.replace(" ", ""));
+        assertThat(record.encode()).isEqualTo(bytes);
+        assertThat(CheckRecord.decode(ByteBuffer.wrap(bytes))).isEqualTo(record);
+    }
+
+    @Test
+    void recordsKeepTheirReleasedBytes() {
+        Zxid at = Zxid.of(1, 2);
+        assertBytes(new CheckRecord.Prepare(), "01");
+        assertBytes(new CheckRecord.Prepared(at, true), "02 0000000400000002 01");
+        assertBytes(new CheckRecord.Compare(at, true, false), "03 0000000400000002 01 00");
+        assertBytes(
+                new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1)),
+                "04 0000000400000002 00000001 016d 00000002"
+                        + " 0000000000000003 0000000000000004 0000000000000005 0000000400000001");
+        assertBytes(new CheckRecord.Reported(at, 2, true), "05 0000000400000002 00000002 01");
+        assertBytes(new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3), "06 00000001 00000002 0000000000000003");
+        assertBytes(new CheckRecord.Repaired(at, "no"), "07 0000000400000002 026e6f");
+    }
+
     @Test
     void recordsFitTheLowestLimitAndAreNoMountAnnouncements() {
         Zxid at = Zxid.of(1, 2);

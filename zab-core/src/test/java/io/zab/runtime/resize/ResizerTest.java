@@ -12,6 +12,7 @@ import io.zab.storage.DiskFile;
 import io.zab.storage.disk.InMemoryDisk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -81,7 +82,7 @@ class ResizerTest implements Resizer.Cluster {
         editFiveToThree();
         run(FIVE, 1);
         run(THREE, 1);
-        assertThat(notes).containsExactly(Resizer.EDITED, Resizer.EDITED, Resizer.SETTLED, Resizer.SETTLED);
+        assertThat(notes).map(HexFormat.of()::formatHex).containsExactly("2001", "2001", "2000", "2000");
         requests.clear();
         assertListAsksForNothing(THREE, FIVE);
     }
