@@ -680,7 +680,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.embedded.internal:io.zab.embedded.internal.*:io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
+              <excludePackageNames>io.zab.embedded.internal:io.zab.embedded.internal.*:io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.protocol.*:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

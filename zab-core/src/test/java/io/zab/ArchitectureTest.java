@@ -42,6 +42,7 @@ class ArchitectureTest {
     private static final String CONCURRENT = "io.zab.concurrent";
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
+    private static final String CONTROL = "io.zab.protocol.control";
     private static final String STORAGE = "io.zab.storage";
     private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
@@ -268,8 +269,8 @@ class ArchitectureTest {
 
     @Test
     void everyPackageIsCoveredByTheseRules() {
-        List<String> covered =
-                new ArrayList<>(List.of(API, COLLECT, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT));
+        List<String> covered = new ArrayList<>(
+                List.of(API, COLLECT, CONCURRENT, MESSAGE, PROTOCOL, CONTROL, STORAGE, DISK, TRANSPORT));
         covered.addAll(RUNTIME_LAYERS);
 
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
@@ -309,15 +310,15 @@ class ArchitectureTest {
         }
     }
 
-    /** A rule for {@link #RUNTIME} also applies to its sub-packages. */
+    /** A rule for {@link #RUNTIME} or {@link #PROTOCOL} also applies to its sub-packages. */
     private static void check(String packageName, ArchCondition<JavaClass> condition) {
-        String pattern = packageName.equals(RUNTIME) ? RUNTIME + ".." : packageName;
+        String pattern = List.of(RUNTIME, PROTOCOL).contains(packageName) ? packageName + ".." : packageName;
         classes().that().resideInAPackage(pattern).should(condition).check(PRODUCTION);
     }
 
-    /** The sub-packages of {@link #RUNTIME} count as part of it. */
+    /** The sub-packages of {@link #RUNTIME} and {@link #PROTOCOL} count as part of them. */
     private static boolean isIn(JavaClass type, String... packageNames) {
-        String name = packageOf(type);
+        String name = packageOf(type).equals(CONTROL) ? PROTOCOL : packageOf(type);
         return Arrays.asList(packageNames).contains(RUNTIME_LAYERS.contains(name) ? RUNTIME : name);
     }
 

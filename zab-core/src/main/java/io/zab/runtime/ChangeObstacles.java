@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-import io.zab.runtime.mount.VoterCandidates;
+import io.zab.protocol.control.VoterCandidates;
 import io.zab.runtime.status.PeerErrors;
 
 /** What the runtime knows, and the protocol does not, about why a peer cannot take part in a voter change. */

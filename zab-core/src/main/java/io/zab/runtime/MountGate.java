@@ -12,16 +12,16 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.MountActivation;
+import io.zab.protocol.control.MountVersion;
+import io.zab.protocol.control.RequestedActivation;
+import io.zab.protocol.control.UnnamedWrites;
+import io.zab.protocol.control.VoterCandidates;
 import io.zab.runtime.apply.ApplyThread;
-import io.zab.runtime.mount.Announcement;
-import io.zab.runtime.mount.MountActivation;
 import io.zab.runtime.mount.MountSpec;
-import io.zab.runtime.mount.MountVersion;
-import io.zab.runtime.mount.RequestedActivation;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.UnnamedMachine;
-import io.zab.runtime.mount.UnnamedWrites;
-import io.zab.runtime.mount.VoterCandidates;
 import io.zab.runtime.request.DelayedProposals;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
@@ -33,8 +33,6 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Permits;
 import io.zab.runtime.support.StopSignal;
 import io.zab.runtime.support.Throttle;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -174,20 +172,21 @@ final class MountGate implements ApplyThread.Announcements {
     // ---- Apply thread
 
     @Override
-    public void onAnnouncement(PeerId peer, ByteBuffer payload) {
-        try {
-            Announcement announcement = Announcement.decode(payload);
-            MountVersion announced = announcement.mount();
-            unnamed.onAnnouncement(peer, announced);
-            update(state -> {
-                writes.onAnnouncement(peer, announced, System.nanoTime());
-                requests.onAnnouncement(peer, announcement);
-                state.onAnnouncement(peer, announced);
-                candidates.onAnnouncement(peer, announced);
-            });
-        } catch (IOException e) {
-            log.debug("ignored an unreadable announcement of peer {}", peer);
-        }
+    public void onAnnouncement(PeerId peer, Announcement announcement) {
+        unnamed.onAnnouncement(peer, announcement);
+        update(state -> {
+            writes.onAnnouncement(peer, announcement, System.nanoTime());
+            candidates.onAnnouncement(peer, announcement);
+            if (announcement instanceof Announcement.OfMount theirs) {
+                requests.onAnnouncement(peer, theirs);
+                state.onAnnouncement(peer, theirs.mount());
+            }
+        });
+    }
+
+    @Override
+    public void onUnreadable(PeerId peer) {
+        log.debug("ignored an unreadable announcement of peer {}", peer);
     }
 
     @Override
@@ -269,9 +268,11 @@ final class MountGate implements ApplyThread.Announcements {
     @SuppressWarnings("ReferenceEquality") // Each published status is checked once.
     private boolean isWritable() {
         PeerStatus status = board.peer();
-        if (status != writableAt
-                && !writes.mustWait(status, System.nanoTime())
-                && writes.refusal(status, clusterPayloadBytes) == null) {
+        if (status == writableAt) {
+            return true;
+        }
+        writes.onWrite(status);
+        if (!writes.mustWait(status, System.nanoTime()) && writes.refusal(status, clusterPayloadBytes) == null) {
             writableAt = status;
         }
         return status == writableAt;
@@ -280,7 +281,11 @@ final class MountGate implements ApplyThread.Announcements {
     /** A node that is not ready may know only what the voters ran earlier. */
     private void refuseUnnamedWrites(NodeEffects effects, long now) {
         PeerStatus status = board.peer();
-        if (!held.containsKey(0) || !status.ready() || writes.mustWait(status, now)) {
+        if (!held.containsKey(0) || !status.ready()) {
+            return;
+        }
+        writes.onWrite(status);
+        if (writes.mustWait(status, now)) {
             return;
         }
         String refusal = writes.refusal(status, clusterPayloadBytes);
@@ -302,13 +307,13 @@ final class MountGate implements ApplyThread.Announcements {
                             + ". It is a voter, so it stops. Start it with the same state machines as the other nodes",
                     null);
         }
-        MountVersion kind = board.peer().ready() ? writes.poll(board.peer(), now) : null;
+        Announcement kind = board.peer().ready() ? writes.poll(board.peer(), now) : null;
         if (kind != null) {
-            announce(Announcement.plain(kind), now);
+            announce(kind, now);
         }
         if (canBeAdded) {
             for (MountVersion machine : candidates.poll(board.peer().ready() && board.isObserver(), now)) {
-                announce(Announcement.plain(machine), now);
+                announce(new Announcement.Runs(machine), now);
             }
         }
         requests.advance(now, announcement -> announce(announcement, now), mount -> activate(mount, now));
@@ -398,10 +403,7 @@ final class MountGate implements ApplyThread.Announcements {
         boolean leads = board.peer().role() == Role.LEADING;
         if (record.announcement()) {
             boolean asks = leads && !members.observers().isEmpty();
-            announce(
-                    new Announcement(
-                            record.mount(), asks ? Announcement.Kind.REQUEST : Announcement.Kind.PLAIN, List.of()),
-                    now);
+            announce(asks ? new Announcement.Request(record.mount()) : new Announcement.Runs(record.mount()), now);
         } else if (leads && (now - reconnectedAtNanos >= 0 || includesAllRegistered(members))) {
             activate(record.mount(), now);
         }

@@ -3,9 +3,10 @@ package io.zab.runtime;
 import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.message.StorageId;
+import io.zab.protocol.control.MachineKind;
 import io.zab.runtime.log.StorageThread;
-import io.zab.runtime.mount.MachineKind;
 import io.zab.runtime.mount.SkippedState;
+import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskStore;
@@ -61,8 +62,8 @@ final class Stores {
         }
         boolean votes = store.recovered().configurations().stream()
                 .anyMatch(entry -> entry.configuration().voters().containsKey(config.self()));
-        MachineKind kind =
-                MachineKind.of(config.stateMachine(), config.addresses().containsKey(config.self()));
+        MachineKind kind = UnnamedMachine.classify(
+                config.stateMachine(), config.addresses().containsKey(config.self()));
         try (DataInputStream in = store.openSnapshot(snapshot.zxid())) {
             return votes || SkippedState.omitsAny(in, kind, config.mounts());
         }

@@ -2,10 +2,10 @@ package io.zab.runtime;
 
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
-import io.zab.runtime.mount.Announcement;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.MountVersion;
+import io.zab.protocol.control.RequestedActivation;
 import io.zab.runtime.mount.MountSpec;
-import io.zab.runtime.mount.MountVersion;
-import io.zab.runtime.mount.RequestedActivation;
 import io.zab.runtime.status.StatusBoard;
 import java.util.HashMap;
 import java.util.List;
@@ -94,11 +94,11 @@ final class VersionRequests {
         entries.values().forEach(entry -> action.accept(entry.activation));
     }
 
-    void onAnnouncement(PeerId peer, Announcement announcement) {
+    void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
         forEach(each -> each.onAnnouncement(peer, announcement));
         MountVersion wanted = announcement.mount();
         Entry entry = entries.get(wanted.id());
-        if (announcement.kind() == Announcement.Kind.REQUEST
+        if (announcement instanceof Announcement.Request
                 && (entry == null || !entry.activation.own().isSameMount(wanted))) {
             unanswered.put(wanted.id(), wanted);
         }
@@ -110,7 +110,7 @@ final class VersionRequests {
                 .filter(wanted::isSameMount)
                 .findAny()
                 .orElse(new MountVersion(wanted.id(), wanted.name(), MountVersion.SKIPS));
-        return new Announcement(own, Announcement.Kind.REPLY, List.of());
+        return new Announcement.Reply(own, List.of());
     }
 
     void advance(long now, Consumer<Announcement> announce, Consumer<MountVersion> activate) {

@@ -9,12 +9,15 @@ import io.zab.message.Batch;
 import io.zab.message.PeerEntry;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.RoundRunner;
 import io.zab.runtime.support.RuntimeMark;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,9 @@ public final class ApplyThread implements Runnable {
 
     /** Receives the records that decide when a mount becomes active. */
     public interface Announcements {
-        default void onAnnouncement(PeerId peer, ByteBuffer payload) {}
+        default void onAnnouncement(PeerId peer, Announcement announcement) {}
+
+        default void onUnreadable(PeerId peer) {}
 
         default void onRegistration(PeerId peer) {}
 
@@ -53,10 +58,7 @@ public final class ApplyThread implements Runnable {
 
         default void onTransaction(int bytes) {}
 
-        /** Returns whether the announcement belongs to a check. */
-        default boolean onAnnouncement(PeerId peer, ByteBuffer payload) {
-            return false;
-        }
+        default void onRecord(PeerId peer, CheckRecord record) {}
 
         default void onRegistration(PeerId peer) {}
 
@@ -301,8 +303,15 @@ public final class ApplyThread implements Runnable {
 
         @Override
         public void announced(PeerId peer, ByteBuffer payload) {
-            if (!checks.onAnnouncement(peer, payload)) {
-                announcements.onAnnouncement(peer, payload);
+            try {
+                Announcement announcement = Announcement.decode(payload);
+                if (announcement instanceof CheckRecord record) {
+                    checks.onRecord(peer, record);
+                } else {
+                    announcements.onAnnouncement(peer, announcement);
+                }
+            } catch (IOException e) {
+                announcements.onUnreadable(peer);
             }
         }
 

@@ -6,6 +6,7 @@ import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.apply.SnapshotWriter;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.MountTable;

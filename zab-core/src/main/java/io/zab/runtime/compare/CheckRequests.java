@@ -10,6 +10,7 @@ import io.zab.ReplicaComparison;
 import io.zab.Zxid;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Threads;

@@ -6,17 +6,17 @@ import io.zab.ReplicaComparison;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.CheckRecord;
+import io.zab.protocol.control.CheckRecord.Compare;
+import io.zab.protocol.control.CheckRecord.Digest;
+import io.zab.protocol.control.CheckRecord.Prepare;
+import io.zab.protocol.control.CheckRecord.Prepared;
+import io.zab.protocol.control.CheckRecord.Repair;
+import io.zab.protocol.control.CheckRecord.Repaired;
+import io.zab.protocol.control.CheckRecord.Reported;
 import io.zab.runtime.apply.ApplyThread;
-import io.zab.runtime.compare.CheckRecord.Compare;
-import io.zab.runtime.compare.CheckRecord.Digest;
-import io.zab.runtime.compare.CheckRecord.Prepare;
-import io.zab.runtime.compare.CheckRecord.Prepared;
-import io.zab.runtime.compare.CheckRecord.Repair;
-import io.zab.runtime.compare.CheckRecord.Repaired;
-import io.zab.runtime.compare.CheckRecord.Reported;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +109,8 @@ public final class ReplicaChecks implements ApplyThread.Checks {
     }
 
     @Override
-    public boolean onAnnouncement(PeerId peer, ByteBuffer payload) {
-        CheckRecord record = CheckRecord.decode(payload);
-        return record != null && inBatch.add(new Received(peer, record));
+    public void onRecord(PeerId peer, CheckRecord record) {
+        inBatch.add(new Received(peer, record));
     }
 
     @Override

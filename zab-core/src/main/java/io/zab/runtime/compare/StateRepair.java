@@ -5,7 +5,7 @@ import io.zab.Snapshot;
 import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
-import io.zab.runtime.compare.CheckRecord.Repair;
+import io.zab.protocol.control.CheckRecord.Repair;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.SnapshotSection;

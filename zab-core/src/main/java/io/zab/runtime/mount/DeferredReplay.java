@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.StoredTransaction;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.protocol.control.MountVersion;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

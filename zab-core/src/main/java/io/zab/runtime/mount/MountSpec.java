@@ -5,6 +5,7 @@ import io.zab.MountHost;
 import io.zab.MountListener;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.protocol.control.MountVersion;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

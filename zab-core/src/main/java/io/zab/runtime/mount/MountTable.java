@@ -4,6 +4,7 @@ import io.zab.ComparableState;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.protocol.control.MountVersion;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Format 3 is a {@link SkippedState} followed by format 2. Format 4 is a {@link DeferredReplay}.
  */
 public final class MountTable {
-    static final MountVersion APPLICATION = new MountVersion(0, "", 1);
 
     private final UnnamedMachine application;
     private final SkippedState skipped;
@@ -111,7 +111,7 @@ public final class MountTable {
     public List<Machine> machines(boolean onlyInUse) {
         List<Machine> all = new ArrayList<>();
         if (!onlyInUse || (application.isUsed() && !skipped.contains(0))) {
-            all.add(new Machine(APPLICATION, application.machine, application::snapshot));
+            all.add(new Machine(MountVersion.APPLICATION, application.machine, application::snapshot));
         }
         for (MountSpec mount : mounts.values()) {
             if (!onlyInUse || active.containsKey(mount.id())) {
@@ -134,7 +134,7 @@ public final class MountTable {
         if (!skipped.isEmpty()) {
             return SkippedState.SNAPSHOT_FORMAT;
         }
-        return active.isEmpty() && application.kind.acceptsWrites() ? 1 : 2;
+        return active.isEmpty() && application.kind().acceptsWrites() ? 1 : 2;
     }
 
     /** Takes the views of all state machines at the same zxid. Returns null if the only state machine does. */

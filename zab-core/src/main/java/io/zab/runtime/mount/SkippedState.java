@@ -1,6 +1,8 @@
 package io.zab.runtime.mount;
 
 import io.zab.Snapshot;
+import io.zab.protocol.control.MachineKind;
+import io.zab.protocol.control.MountVersion;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.zab.runtime.mount;
 
+import io.zab.protocol.control.MountVersion;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

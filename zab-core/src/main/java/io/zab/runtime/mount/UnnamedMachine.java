@@ -4,6 +4,10 @@ import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.MachineKind;
+import io.zab.protocol.control.MachineView;
+import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -23,12 +27,20 @@ import org.jspecify.annotations.Nullable;
  * The state machine with mount id 0: an application's own, the server's store, or none. Its records carry no name, so the
  * first data that a node meets decides whether the cluster's state machine is this node's.
  *
- * <p>The apply thread changes it. Any thread may read {@link #isUsed} and {@link #kindOf}.
+ * <p>The apply thread changes it. Any thread may use it as a {@link MachineView}.
  */
-public final class UnnamedMachine {
+public final class UnnamedMachine implements MachineView {
     private static final byte[] NO_RESULT = {};
 
-    final MachineKind kind;
+    /** What to do with a snapshot's section. */
+    private enum Action {
+        LOAD,
+        TRY_LOAD,
+        IGNORE,
+        SKIP
+    }
+
+    private final MachineKind kind;
     final SkippedState skipped;
     final StateMachine machine;
 
@@ -41,25 +53,46 @@ public final class UnnamedMachine {
     private volatile boolean used;
 
     public UnnamedMachine(@Nullable StateMachine machine, boolean mayVote, SkippedState skipped) {
-        this.kind = MachineKind.of(machine, mayVote);
+        this.kind = classify(machine, mayVote);
         this.machine = machine == null ? new StandInStore() : machine;
         this.skipped = skipped;
     }
 
-    /** Returns whether the state machine has received data of the cluster. */
-    boolean isUsed() {
+    public static MachineKind classify(@Nullable StateMachine machine, boolean mayVote) {
+        if (machine == null) {
+            return mayVote ? MachineKind.STAND_IN : MachineKind.NONE;
+        }
+        return machine instanceof ServerStore ? MachineKind.KV : MachineKind.APP;
+    }
+
+    @Override
+    public MachineKind kind() {
+        return kind;
+    }
+
+    @Override
+    public boolean isSkipped() {
+        return skipped.contains(0);
+    }
+
+    @Override
+    public boolean isIncomplete() {
+        return !skipped.isEmpty();
+    }
+
+    @Override
+    public boolean isUsed() {
         return used;
     }
 
-    @Nullable
-    MachineKind kindOf(PeerId peer) {
+    @Override
+    public @Nullable MachineKind kindOf(PeerId peer) {
         return announced.get(peer);
     }
 
-    public void onAnnouncement(PeerId peer, MountVersion descriptor) {
-        if (descriptor.id() == MountVersion.ACTIVATION_MOUNT
-                && !descriptor.name().isEmpty()) {
-            announced.put(peer, MachineKind.parse(descriptor.name()));
+    public void onAnnouncement(PeerId peer, Announcement announcement) {
+        if (announcement instanceof Announcement.OwnKind theirs) {
+            announced.put(peer, theirs.kind());
             lastKnown.putAll(announced);
         }
     }
@@ -69,11 +102,14 @@ public final class UnnamedMachine {
     }
 
     Snapshot snapshotKinds() {
-        List<MountVersion> view = new ArrayList<>();
-        announced.forEach((peer, theirs) -> view.add(theirs.descriptor(peer.value())));
+        List<PeerKind> view = new ArrayList<>();
+        announced.forEach((peer, theirs) -> view.add(new PeerKind(peer, theirs)));
         return out -> {
             if (!view.isEmpty()) {
-                MountVersion.writeAll(view, out);
+                out.writeInt(view.size());
+                for (PeerKind entry : view) {
+                    entry.write(out);
+                }
             }
         };
     }
@@ -83,8 +119,11 @@ public final class UnnamedMachine {
         byte[] bytes = rest.readAllBytes();
         Map<PeerId, MachineKind> kinds = new TreeMap<>();
         if (bytes.length > 0) {
-            MountVersion.readAll(new DataInputStream(new ByteArrayInputStream(bytes)))
-                    .forEach(each -> kinds.put(PeerId.of(each.id()), MachineKind.parse(each.name())));
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+            for (int left = in.readInt(); left > 0; left--) {
+                PeerKind entry = PeerKind.read(in);
+                kinds.put(entry.peer(), entry.kind());
+            }
         }
         announced.putAll(kinds);
         lastKnown.putAll(kinds);
@@ -118,7 +157,7 @@ public final class UnnamedMachine {
 
     private void skip() {
         skipped.add(
-                kind.descriptor(0),
+                sectionOf(kind),
                 kind == MachineKind.KV
                         ? "the cluster has data for an application's own state machine, which a server cannot read"
                         : "the cluster has data for stateMachine(...), but this node was started without one");
@@ -135,7 +174,12 @@ public final class UnnamedMachine {
     }
 
     MountVersion section() {
-        return (kind == MachineKind.APP ? kind : MachineKind.KV).descriptor(0);
+        return sectionOf(kind == MachineKind.APP ? kind : MachineKind.KV);
+    }
+
+    /** In a snapshot, the kind serves as the name of mount 0. */
+    private static MountVersion sectionOf(MachineKind kind) {
+        return new MountVersion(0, kind.name(), 1);
     }
 
     Snapshot snapshot() {
@@ -149,20 +193,41 @@ public final class UnnamedMachine {
      * @param again opens the section once more
      */
     long restore(String writer, InputStream state, SnapshotSection.Source again) throws IOException {
-        if (kind == MachineKind.APP && (used || !skipped.isAllowed())) {
-            return load(state);
-        }
-        if (writer.isEmpty() && isUnusedStore(again)) {
-            if (kind == MachineKind.APP) {
-                tryLoad(state);
+        switch (actionFor(writer, again)) {
+            case LOAD -> {
+                return load(state);
             }
-        } else if (!skipped.contains(0) && accepts(isStoreSection(writer, again))) {
-            return load(state);
-        } else {
-            skip();
+            case TRY_LOAD -> tryLoad(state);
+            case SKIP -> skip();
+            case IGNORE -> {}
         }
         state.transferTo(OutputStream.nullOutputStream());
         return 0;
+    }
+
+    /**
+     * Decides by the first row that matches, and by this node's kind.
+     *
+     * <pre>
+     *                                     APP                         KV, STAND_IN   NONE
+     *   the node has data, or is a voter  LOAD
+     *   an unnamed, unused store          TRY_LOAD                    IGNORE         IGNORE
+     *   the node already skips mount 0    SKIP                        SKIP           SKIP
+     *   a store's section                 SKIP, unless it wraps one   LOAD           SKIP
+     *   an application's section          LOAD                        SKIP           SKIP
+     * </pre>
+     */
+    private Action actionFor(String writer, SnapshotSection.Source section) throws IOException {
+        if (kind == MachineKind.APP && (used || !skipped.isAllowed())) {
+            return Action.LOAD;
+        }
+        if (writer.isEmpty() && isUnusedStore(section)) {
+            return kind == MachineKind.APP ? Action.TRY_LOAD : Action.IGNORE;
+        }
+        if (isSkipped()) {
+            return Action.SKIP;
+        }
+        return accepts(isStoreSection(writer, section)) ? Action.LOAD : Action.SKIP;
     }
 
     private static boolean isUnusedStore(SnapshotSection.Source section) throws IOException {

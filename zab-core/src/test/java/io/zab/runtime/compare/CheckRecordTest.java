@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.runtime.mount.Announcement;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.CheckRecord;
+import io.zab.protocol.control.MountVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -13,14 +15,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CheckRecordTest {
-    private static void assertBytes(CheckRecord record, String hex) {
+    private static void assertBytes(CheckRecord record, String hex) throws IOException {
         byte[] bytes = HexFormat.of().parseHex("ffffffff" + hex.replace(" ", ""));
         assertThat(record.encode()).isEqualTo(bytes);
-        assertThat(CheckRecord.decode(ByteBuffer.wrap(bytes))).isEqualTo(record);
+        assertThat(Announcement.decode(ByteBuffer.wrap(bytes))).isEqualTo(record);
     }
 
     @Test
-    void recordsKeepTheirReleasedBytes() {
+    void recordsKeepTheirReleasedBytes() throws IOException {
         Zxid at = Zxid.of(1, 2);
         assertBytes(new CheckRecord.Prepare(), "01");
         assertBytes(new CheckRecord.Prepared(at, true), "02 0000000400000002 01");
@@ -48,7 +50,7 @@ class CheckRecordTest {
             ByteBuffer bytes = ByteBuffer.wrap(record.encode());
             assertThat(bytes.limit()).isLessThanOrEqualTo(128);
             assertThat(CheckRecord.decode(bytes)).isEqualTo(record);
-            assertThatThrownBy(() -> Announcement.decode(bytes)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> MountVersion.decode(bytes)).isInstanceOf(IOException.class);
             assertThat(CheckRecord.decode(bytes.limit(bytes.limit() - 1))).isNull();
         }
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.runtime.compare.CheckRecord.Digest;
-import io.zab.runtime.compare.CheckRecord.Reported;
+import io.zab.protocol.control.CheckRecord.Digest;
+import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,9 @@ package io.zab.runtime.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.MachineKind;
+import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -25,13 +28,11 @@ class AnnouncementTest {
 
     @Test
     void announcementsKeepTheirReleasedBytes() throws IOException {
-        assertBytes(Announcement.plain(MOUNT), "0007 00016d 00000002");
-        assertBytes(Announcement.plain(MountTable.APPLICATION), "0000 0000 00000001");
-        assertBytes(new Announcement(MOUNT, Announcement.Kind.REQUEST, List.of()), "0007 00016d 00000002 01 0000");
-        assertBytes(
-                new Announcement(MOUNT, Announcement.Kind.REPLY, List.of(PeerId.of(65_000))),
-                "0007 00016d 00000002 02 0001 fde8");
-        assertBytes(Announcement.plain(new MountVersion(MountVersion.ACTIVATION_MOUNT, "", 1)), "ffff 0000 00000001");
+        assertBytes(new Announcement.Runs(MOUNT), "0007 00016d 00000002");
+        assertBytes(new Announcement.Runs(MountVersion.APPLICATION), "0000 0000 00000001");
+        assertBytes(new Announcement.Request(MOUNT), "0007 00016d 00000002 01 0000");
+        assertBytes(new Announcement.Reply(MOUNT, List.of(PeerId.of(65_000))), "0007 00016d 00000002 02 0001 fde8");
+        assertBytes(new Announcement.KindQuestion(), "ffff 0000 00000001");
     }
 
     @ParameterizedTest
@@ -43,7 +44,7 @@ class AnnouncementTest {
         "INCOMPLETE, 000a494e434f4d504c455445"
     })
     void kindsKeepTheirReleasedBytesInTheLogAndInSnapshots(MachineKind kind, String name) throws IOException {
-        assertBytes(Announcement.plain(kind.descriptor(MountVersion.ACTIVATION_MOUNT)), "ffff" + name + "00000001");
+        assertBytes(new Announcement.OwnKind(kind), "ffff" + name + "00000001");
 
         UnnamedMachine machine = new UnnamedMachine(null, true, new SkippedState(() -> false, reason -> {}));
         byte[] stored = HexFormat.of().parseHex("000000010003" + name + "00000001");

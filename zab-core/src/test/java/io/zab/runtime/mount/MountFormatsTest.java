@@ -10,6 +10,7 @@ import io.zab.StoredTransaction;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.Zxid;
+import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -13,6 +13,7 @@ import io.zab.Zxid;
 import io.zab.message.EpochEnds;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
+import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.support.NodeLog;

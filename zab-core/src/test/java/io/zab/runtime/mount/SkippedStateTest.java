@@ -8,6 +8,9 @@ import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.MachineKind;
+import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -67,7 +70,7 @@ class SkippedStateTest {
     void unusedStoreOfAnOldServerLeavesEveryNodeCompleteAndEmpty() throws IOException {
         Value own = new Value();
         for (MountTable table : List.of(table(null, false), table(null, true), table(own, true))) {
-            restore(table, 2, section(MountTable.APPLICATION, StandInStore.UNUSED));
+            restore(table, 2, section(MountVersion.APPLICATION, StandInStore.UNUSED));
             assertThat(table.skipped().isEmpty()).isTrue();
         }
         assertThat(own.value).isZero();
@@ -81,7 +84,7 @@ class SkippedStateTest {
         Value own = new Value();
         MountTable observer = table(own, true);
 
-        restore(observer, 2, section(MountTable.APPLICATION, store.array()));
+        restore(observer, 2, section(MountVersion.APPLICATION, store.array()));
 
         assertThat(own.value).isZero();
         assertThat(observer.skipped().isEmpty()).isFalse();
@@ -91,18 +94,18 @@ class SkippedStateTest {
     void snapshotOmitsAnUnusedStateMachineAlsoWhileAServerRestarts() {
         UnnamedMachine voter = new UnnamedMachine(new Value(), true, new SkippedState(() -> false, reason -> {}));
         PeerId server = PeerId.of(3);
-        voter.onAnnouncement(server, MachineKind.KV.descriptor(MountVersion.ACTIVATION_MOUNT));
+        voter.onAnnouncement(server, new Announcement.OwnKind(MachineKind.KV));
 
         voter.onRegistration(server);
         assertThat(voter.hasSection()).isFalse();
 
-        voter.onAnnouncement(server, MachineKind.APP.descriptor(MountVersion.ACTIVATION_MOUNT));
+        voter.onAnnouncement(server, new Announcement.OwnKind(MachineKind.APP));
         assertThat(voter.hasSection()).isTrue();
     }
 
     @Test
     void voterRefusesDataThatItCannotKeep() {
-        assertThatThrownBy(() -> restore(table(null, false), 2, section(MountTable.APPLICATION, new byte[16])))
+        assertThatThrownBy(() -> restore(table(null, false), 2, section(MountVersion.APPLICATION, new byte[16])))
                 .hasMessageContaining("started without one");
     }
 

@@ -2,6 +2,7 @@ package io.zab.runtime.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.protocol.control.MountVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

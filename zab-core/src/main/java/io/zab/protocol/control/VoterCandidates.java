@@ -1,7 +1,8 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +16,10 @@ import org.jspecify.annotations.Nullable;
  * leader's log. The leader adds it only if it has announced all of the leader's own, in at least the same version. That
  * covers every version that the current voters have activated or may still activate. A version that needs a request is
  * required only once it is active, because a connected observer without it prevents its activation.
- *
- * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
 public final class VoterCandidates {
     private final PeerId self;
-    private final UnnamedMachine unnamed;
+    private final MachineView unnamed;
     private final List<MountVersion> own;
     /** What each peer has announced, by mount id. Only the ids in {@link #own} are kept. */
     private final Map<PeerId, Map<Integer, MountVersion>> announced = new HashMap<>();
@@ -31,12 +30,12 @@ public final class VoterCandidates {
     private boolean announcing;
     private long announcedAt;
 
-    public VoterCandidates(PeerId self, List<MountVersion> mounts, UnnamedMachine unnamed) {
+    public VoterCandidates(PeerId self, List<MountVersion> mounts, MachineView unnamed) {
         this.unnamed = unnamed;
         this.self = self;
         this.own = new ArrayList<>(mounts);
-        if (unnamed.kind.acceptsWrites()) {
-            own.add(MountTable.APPLICATION);
+        if (unnamed.kind().acceptsWrites()) {
+            own.add(MountVersion.APPLICATION);
         }
     }
 
@@ -45,10 +44,11 @@ public final class VoterCandidates {
         sufficient.merge(mount.id(), mount.version(), Math::max);
     }
 
-    public void onAnnouncement(PeerId peer, MountVersion machine) {
+    public void onAnnouncement(PeerId peer, Announcement announcement) {
         Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new HashMap<>());
-        if (own.stream().anyMatch(each -> each.id() == machine.id())) {
-            machines.put(machine.id(), machine);
+        if (announcement instanceof Announcement.OfMount theirs
+                && own.stream().anyMatch(each -> each.id() == theirs.mount().id())) {
+            machines.put(theirs.mount().id(), theirs.mount());
         }
     }
 
@@ -63,7 +63,7 @@ public final class VoterCandidates {
      * @param candidate whether this node is a ready, listening observer
      */
     public List<MountVersion> poll(boolean candidate, long nowNanos) {
-        if (!candidate || !unnamed.skipped.isEmpty()) {
+        if (!candidate || unnamed.isIncomplete()) {
             announcing = false;
             return List.of();
         }
@@ -85,8 +85,9 @@ public final class VoterCandidates {
                     + " state machines as the leader";
         }
         List<MountVersion> missing = new ArrayList<>(missingAt(peer));
-        if (unnamed.kind == MachineKind.KV && !unnamed.isUsed() && unnamed.kindOf(peer) != null) {
-            missing.remove(MountTable.APPLICATION); // Every server has the store, whether or not the cluster needs it.
+        if (unnamed.kind() == MachineKind.KV && !unnamed.isUsed() && unnamed.kindOf(peer) != null) {
+            missing.remove(
+                    MountVersion.APPLICATION); // Every server has the store, whether or not the cluster needs it.
         }
         if (missing.isEmpty()) {
             return null;
@@ -101,7 +102,7 @@ public final class VoterCandidates {
     }
 
     private List<MountVersion> missingAt(PeerId peer) {
-        Map<Integer, MountVersion> theirs = announced.getOrDefault(peer, Map.of());
+        Map<Integer, MountVersion> theirs = announced.getOrDefault(peer, Collections.emptyMap());
         return own.stream()
                 .map(mine -> peer.equals(self)
                         ? mine

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.protocol.PeerStatus;
@@ -12,31 +12,36 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before the cluster's first such write, a node asks the connected voters that have announced nothing. Voters up to
  * 0.3.0 never answer, so the wait is short.
- *
- * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
 public final class UnnamedWrites {
     /** The only payload limit with which a server up to 0.3.0 runs. */
     private static final int OLD_SERVER_PAYLOAD_BYTES = 1_049_152;
 
-    private static final MountVersion QUESTION = new MountVersion(MountVersion.ACTIVATION_MOUNT, "", 1);
+    /** How far this node's question to the silent voters has come. */
+    private enum Question {
+        UNASKED,
+        PROPOSED,
+        APPLIED
+    }
 
     private final PeerId self;
-    private final UnnamedMachine machine;
+    private final MachineView machine;
     private final boolean listens;
     private final boolean hasMounts;
     private final int requestedPayloadBytes;
 
-    private boolean replyDue;
-    private boolean questionDue;
-    private boolean questionSent;
-    private boolean questionApplied;
+    private Question question = Question.UNASKED;
     private long questionAppliedAt;
-    private boolean announcing;
-    private long announcedAt;
+    private boolean replyDue;
+
+    /** Whether a write has met a silent voter since the last {@link #poll}. */
+    private boolean writeWaiting;
+
+    /** When this node proposed the announcement that it has not applied yet, or null. */
+    private @Nullable Long inFlightSince;
 
     public UnnamedWrites(
-            PeerId self, UnnamedMachine machine, boolean listens, boolean hasMounts, int requestedPayloadBytes) {
+            PeerId self, MachineView machine, boolean listens, boolean hasMounts, int requestedPayloadBytes) {
         this.requestedPayloadBytes = requestedPayloadBytes;
         this.self = self;
         this.machine = machine;
@@ -44,57 +49,58 @@ public final class UnnamedWrites {
         this.hasMounts = hasMounts;
     }
 
-    public void onAnnouncement(PeerId peer, MountVersion descriptor, long nowNanos) {
-        if (descriptor.id() != QUESTION.id()) {
-            return;
-        }
-        boolean question = descriptor.equals(QUESTION);
+    public void onAnnouncement(PeerId peer, Announcement announcement, long nowNanos) {
+        boolean asks = announcement instanceof Announcement.KindQuestion;
         if (!peer.equals(self)) {
-            replyDue |= question;
-            return;
+            replyDue |= asks;
+        } else if (announcement instanceof Announcement.OwnKind) {
+            inFlightSince = null;
+            replyDue = false;
+        } else if (asks) {
+            inFlightSince = null;
+            if (question != Question.UNASKED) {
+                question = Question.APPLIED;
+                questionAppliedAt = nowNanos;
+            }
         }
-        announcing = false;
-        replyDue &= question;
-        if (question && questionSent) {
-            questionApplied = true;
-            questionAppliedAt = nowNanos;
+    }
+
+    /** Reports that a write is about to enter the log, so that this node asks the silent voters. */
+    public void onWrite(PeerStatus status) {
+        if (needsConfirmation(status) && status.ready()) {
+            writeWaiting = !silentVoters(status).isEmpty();
+            if (!writeWaiting) {
+                // A voter that restarts is silent again, and needs its own time to answer.
+                question = Question.UNASKED;
+            }
         }
     }
 
     /** Returns what to announce now, or null. Call it only while the node is ready. */
-    public @Nullable MountVersion poll(PeerStatus status, long nowNanos) {
-        if (announcing && nowNanos - announcedAt < MountActivation.REPEAT_NANOS) {
+    public @Nullable Announcement poll(PeerStatus status, long nowNanos) {
+        if (inFlightSince != null && nowNanos - inFlightSince < MountActivation.REPEAT_NANOS) {
             return null;
         }
-        MachineKind own = machine.skipped.isEmpty() ? machine.kind : MachineKind.INCOMPLETE;
+        MachineKind own = machine.isIncomplete() ? MachineKind.INCOMPLETE : machine.kind();
         boolean matters =
                 (hasMounts || own == MachineKind.INCOMPLETE) && !status.peers().isEmpty();
-        boolean kindDue = listens && (replyDue || (matters && machine.kindOf(self) != own));
-        announcing = kindDue || (questionDue && !questionApplied);
-        announcedAt = nowNanos;
-        questionDue = false;
-        if (kindDue) {
-            return own.descriptor(QUESTION.id());
+        Announcement due = null;
+        if (listens && (replyDue || (matters && machine.kindOf(self) != own))) {
+            due = new Announcement.OwnKind(own);
+        } else if (writeWaiting && question != Question.APPLIED) {
+            due = new Announcement.KindQuestion();
+            question = Question.PROPOSED;
         }
-        questionSent |= announcing;
-        return announcing ? QUESTION : null;
+        writeWaiting = false;
+        inFlightSince = due == null ? null : nowNanos;
+        return due;
     }
 
     /** Returns whether a write must wait for the voters' announcements. */
     public boolean mustWait(PeerStatus status, long nowNanos) {
-        if (!needsConfirmation(status)) {
-            return false;
-        }
-        if (!status.ready()) {
-            return true;
-        }
-        questionDue = !silentVoters(status).isEmpty();
-        if (!questionDue) {
-            // A voter that restarts is silent again, and needs its own time to answer.
-            questionSent = false;
-            questionApplied = false;
-        }
-        return questionDue && !(questionApplied && nowNanos - questionAppliedAt >= MountActivation.REPEAT_NANOS);
+        boolean timedOut = question == Question.APPLIED && nowNanos - questionAppliedAt >= MountActivation.REPEAT_NANOS;
+        return needsConfirmation(status)
+                && (!status.ready() || (!timedOut && !silentVoters(status).isEmpty()));
     }
 
     private List<PeerId> silentVoters(PeerStatus status) {
@@ -108,7 +114,7 @@ public final class UnnamedWrites {
     /** A voter without mounts has nothing else in common with the other voters, so it need not ask them. */
     private boolean needsConfirmation(PeerStatus status) {
         return !machine.isUsed()
-                && !machine.skipped.contains(0)
+                && !machine.isSkipped()
                 && (hasMounts || !listens || status.members().observers().contains(self));
     }
 
@@ -119,13 +125,13 @@ public final class UnnamedWrites {
         voters.remove(self);
         List<PeerId> suspects =
                 needsConfirmation(status) && oldVotersDiffer(payloadBytesMax) ? silentVoters(status) : List.of();
-        if (!machine.skipped.contains(0)) {
+        if (!machine.isSkipped()) {
             voters.removeIf(voter -> !lacksMachine(voter) && !suspects.contains(voter));
         }
         if (voters.isEmpty()) {
             return null;
         }
-        return machine.kind == MachineKind.KV
+        return machine.kind() == MachineKind.KV
                 ? "voters " + voters
                         + " run without the server's key-value store. To store a setting, use \"config put\""
                 : "voters " + voters
@@ -135,12 +141,12 @@ public final class UnnamedWrites {
     /** Only the payload limit shows whether voters up to 0.3.0 are servers, unless the application sets the same one. */
     private boolean oldVotersDiffer(int payloadBytesMax) {
         boolean servers = payloadBytesMax == OLD_SERVER_PAYLOAD_BYTES;
-        return machine.kind == MachineKind.KV ? !servers : servers && requestedPayloadBytes != payloadBytesMax;
+        return machine.kind() == MachineKind.KV ? !servers : servers && requestedPayloadBytes != payloadBytesMax;
     }
 
     /** A voter of another kind that has applied the same data wraps the store. */
     private boolean lacksMachine(PeerId voter) {
         MachineKind theirs = machine.kindOf(voter);
-        return theirs != null && theirs != machine.kind && !(machine.isUsed() && theirs.acceptsWrites());
+        return theirs != null && theirs != machine.kind() && !(machine.isUsed() && theirs.acceptsWrites());
     }
 }

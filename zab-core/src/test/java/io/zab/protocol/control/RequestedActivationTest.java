@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +18,8 @@ class RequestedActivationTest {
 
     private final RequestedActivation activation = new RequestedActivation(SELF, OWN);
 
-    private static Announcement reply(PeerId... observers) {
-        return new Announcement(OWN, Announcement.Kind.REPLY, List.of(observers));
+    private static Announcement.Reply reply(PeerId... observers) {
+        return new Announcement.Reply(OWN, List.of(observers));
     }
 
     private void requestAndReply() {
@@ -82,7 +82,7 @@ class RequestedActivationTest {
     void mixedClusterActivatesTheHighestVersionThatAllNodesRun() {
         MountVersion older = new MountVersion(1, "a", 1);
         requestAndReply();
-        activation.onAnnouncement(OTHER, new Announcement(older, Announcement.Kind.REPLY, List.of()));
+        activation.onAnnouncement(OTHER, new Announcement.Reply(older, List.of()));
 
         assertThat(activation.takeActivation(VOTERS)).isEqualTo(older);
     }

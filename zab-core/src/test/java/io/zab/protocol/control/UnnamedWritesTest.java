@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,9 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.runtime.mount.ServerStore;
+import io.zab.runtime.mount.SkippedState;
+import io.zab.runtime.mount.UnnamedMachine;
 import java.io.DataInputStream;
 import java.util.List;
 import java.util.TreeSet;
@@ -69,7 +72,7 @@ class UnnamedWritesTest {
     }
 
     private void announce(int voter, MachineKind kind) {
-        machine.onAnnouncement(PeerId.of(voter), kind.descriptor(MountVersion.ACTIVATION_MOUNT));
+        machine.onAnnouncement(PeerId.of(voter), new Announcement.OwnKind(kind));
     }
 
     @Test
@@ -99,13 +102,16 @@ class UnnamedWritesTest {
     void writeWaitsAgainForAVoterThatHasRestarted() {
         UnnamedWrites writes = observer(new Application(), 0);
         announce(1, MachineKind.APP);
+        writes.onWrite(READY);
         assertThat(writes.mustWait(READY, 0)).isTrue();
         writes.onAnnouncement(SELF, writes.poll(READY, 0), 0);
         announce(2, MachineKind.STAND_IN);
+        writes.onWrite(READY);
         assertThat(writes.mustWait(READY, 0)).isFalse();
 
         machine.onRegistration(PeerId.of(2));
 
+        writes.onWrite(READY);
         assertThat(writes.mustWait(READY, 10 * MountActivation.REPEAT_NANOS)).isTrue();
     }
 }

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,30 +20,33 @@ import java.util.List;
  * </pre>
  */
 public record MountVersion(int id, String name, int version) {
+    /** The state machine with mount id 0, which has neither a name nor versions. */
+    public static final MountVersion APPLICATION = new MountVersion(0, "", 1);
+
     /** The mount id of activation records. */
     public static final int ACTIVATION_MOUNT = 65_535;
 
     /** The version with which an observer replies that it lacks a mount and will skip its records. */
     public static final int SKIPS = 0;
 
-    void write(DataOutput out) throws IOException {
+    public void write(DataOutput out) throws IOException {
         out.writeShort(id);
         out.writeUTF(name);
         out.writeInt(version);
     }
 
-    static MountVersion read(DataInput in) throws IOException {
+    public static MountVersion read(DataInput in) throws IOException {
         return new MountVersion(in.readUnsignedShort(), in.readUTF(), in.readInt());
     }
 
-    static void writeAll(List<MountVersion> all, DataOutput out) throws IOException {
+    public static void writeAll(List<MountVersion> all, DataOutput out) throws IOException {
         out.writeInt(all.size());
         for (MountVersion each : all) {
             each.write(out);
         }
     }
 
-    static List<MountVersion> readAll(DataInput in) throws IOException {
+    public static List<MountVersion> readAll(DataInput in) throws IOException {
         List<MountVersion> all = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             all.add(read(in));

@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import java.util.ArrayList;
@@ -15,8 +15,6 @@ import java.util.TreeMap;
  * replicated state, so a node repeats its own until its version is active. A peer's registration record erases its
  * announcements, because its new process may run other code. A connected observer holds up an activation until it
  * has replied that it runs the version or skips the mount.
- *
- * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
 public final class MountActivation {
     public static final long REPEAT_NANOS = 1_000_000_000;

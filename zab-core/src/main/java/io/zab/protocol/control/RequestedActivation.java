@@ -1,4 +1,4 @@
-package io.zab.runtime.mount;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import java.util.ArrayList;
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The requesting node announces a request once a second. Each node that applies it replies with its own version and
  * its connected observers. Once all voters, and all observers that they name, have replied, the requesting node
  * proposes the lowest of their versions. Nodes of 0.2.0 never reply. Without a request, nothing is written.
- *
- * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
 public final class RequestedActivation {
     /** A request lapses unless it is repeated within this time. */
@@ -25,7 +23,7 @@ public final class RequestedActivation {
 
     private final PeerId self;
     private final MountVersion own;
-    private final Map<PeerId, Announcement> replies = new HashMap<>();
+    private final Map<PeerId, Announcement.Reply> replies = new HashMap<>();
     private int active;
     private boolean requesting;
     private boolean requestSent;
@@ -52,17 +50,17 @@ public final class RequestedActivation {
         requestedAt = nowNanos;
     }
 
-    public void onAnnouncement(PeerId peer, Announcement announcement) {
+    public void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
         MountVersion theirs = announcement.mount();
         if (theirs.id() != own.id() || !theirs.name().equals(own.name())) {
             return;
         }
-        if (announcement.kind() == Announcement.Kind.REQUEST && theirs.version() > active) {
+        if (announcement instanceof Announcement.Request && theirs.version() > active) {
             replyDue = true;
             // Earlier replies may be replayed ones, whose lists of observers are out of date.
             requestApplied |= requestSent && peer.equals(self);
-        } else if (announcement.kind() == Announcement.Kind.REPLY && requestApplied) {
-            replies.put(peer, announcement);
+        } else if (announcement instanceof Announcement.Reply reply && requestApplied) {
+            replies.put(peer, reply);
         }
     }
 
@@ -87,8 +85,8 @@ public final class RequestedActivation {
     }
 
     /** Returns what to announce now. Call it only while the node is ready. */
-    public List<Announcement> poll(Collection<PeerId> observers, long nowNanos) {
-        List<Announcement> due = new ArrayList<>();
+    public List<Announcement.OfMount> poll(Collection<PeerId> observers, long nowNanos) {
+        List<Announcement.OfMount> due = new ArrayList<>();
         if (requesting && (active >= own.version() || nowNanos - requestedAt > REQUEST_NANOS)) {
             requesting = false;
             requestSent = false;
@@ -99,11 +97,11 @@ public final class RequestedActivation {
             announceAt = nowNanos + MountActivation.REPEAT_NANOS;
             activationProposed = false;
             requestSent = true;
-            due.add(new Announcement(own, Announcement.Kind.REQUEST, List.of()));
+            due.add(new Announcement.Request(own));
         }
         if (replyDue) {
             replyDue = false;
-            due.add(new Announcement(own, Announcement.Kind.REPLY, List.copyOf(observers)));
+            due.add(new Announcement.Reply(own, List.copyOf(observers)));
         }
         return due;
     }
@@ -131,7 +129,7 @@ public final class RequestedActivation {
     }
 
     private int versionOf(PeerId peer) {
-        Announcement reply = replies.get(peer);
+        Announcement.Reply reply = replies.get(peer);
         return reply == null ? 0 : reply.mount().version();
     }
 
@@ -139,7 +137,7 @@ public final class RequestedActivation {
         SortedSet<PeerId> needed = new TreeSet<>(voters);
         needed.add(self);
         for (PeerId voter : voters) {
-            Announcement reply = replies.get(voter);
+            Announcement.Reply reply = replies.get(voter);
             if (reply != null) {
                 needed.addAll(reply.observers());
             }

@@ -1,4 +1,4 @@
-package io.zab.runtime.compare;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The payload of a no-op record that belongs to a comparison or a repair. Readers ignore trailing bytes and unknown kinds. */
-sealed interface CheckRecord {
+public sealed interface CheckRecord extends Announcement {
 
     /** Older versions read a mount's name that is longer than the record, and ignore the record. */
     int MAGIC = -1;
@@ -17,11 +17,11 @@ sealed interface CheckRecord {
     /** Asks all nodes to start no snapshot for a while, and to reply. */
     record Prepare() implements CheckRecord {}
 
-    /** @param busy whether the node is still writing a view */
+    /** Replies to a {@link Prepare}. A busy node is still writing a view. */
     record Prepared(Zxid prepare, boolean busy) implements CheckRecord {}
 
     /**
-     * Makes all nodes hash their states after this batch, unless a round has begun since {@code prepare}.
+     * Makes all nodes hash their states after this batch, unless a comparison has begun since {@code prepare}.
      *
      * @param confirming whether state machines with their own digests also hash their snapshots
      * @param forced whether diverged nodes have a say, because an operator has forced a repair
@@ -44,9 +44,10 @@ sealed interface CheckRecord {
 
     record Repair(PeerId node, PeerId source, long timeoutNanos) implements CheckRecord {}
 
-    /** @param error empty after a success */
+    /** Ends a repair. The error is empty after a success. */
     record Repaired(Zxid position, String error) implements CheckRecord {}
 
+    @Override
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(512).putInt(MAGIC);
         if (this instanceof Prepare) {
