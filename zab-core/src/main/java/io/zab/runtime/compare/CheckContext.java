@@ -5,7 +5,6 @@ import io.zab.MountHost;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
-import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.apply.SnapshotWriter;
 import io.zab.runtime.log.StoreUsers;
@@ -21,8 +20,6 @@ import io.zab.runtime.support.StopSignal;
 import io.zab.storage.Disk;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
@@ -77,14 +74,5 @@ public record CheckContext(
         if (System.nanoTime() - deadlineNanos >= 0) {
             throw new IOException("the deadline passed");
         }
-    }
-
-    /** Returns this node, and the voters and observers that are connected to it. */
-    Set<PeerId> connected() {
-        PeerStatus status = board.peer();
-        Set<PeerId> nodes = new TreeSet<>(status.members().observers());
-        nodes.add(self);
-        status.peers().stream().filter(PeerStatus.Other::connected).forEach(other -> nodes.add(other.peer()));
-        return nodes;
     }
 }

@@ -11,6 +11,7 @@ import io.zab.Zxid;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
+import io.zab.protocol.control.ReplicaControl;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Threads;
@@ -39,14 +40,14 @@ public final class CheckRequests {
     private static final Duration AUTOMATIC_DEADLINE = Duration.ofMinutes(2);
 
     private final CheckContext context;
-    private final ReplicaChecks checks;
+    private final ReplicaControl checks;
     private final Callbacks callbacks;
     private final List<Thread> threads = new ArrayList<>();
     private @Nullable Future<?> automatic;
 
     public CheckRequests(CheckContext context, ReplicaChecks checks, Callbacks callbacks) {
         this.context = context;
-        this.checks = checks;
+        this.checks = checks.control();
         this.callbacks = callbacks;
     }
 
@@ -55,7 +56,7 @@ public final class CheckRequests {
         if (checks.advance(status, now) && (automatic == null || automatic.isDone())) {
             long until = Nanos.until(AUTOMATIC_DEADLINE);
             FutureTask<Zxid> task =
-                    new FutureTask<>(() -> beginRound(checks.needsConfirmation(), false, List.of(), until));
+                    new FutureTask<>(() -> beginComparison(checks.needsConfirmation(), false, List.of(), until));
             if (tryStart(task)) {
                 automatic = task;
             }
@@ -80,7 +81,7 @@ public final class CheckRequests {
             List<PeerId> both = List.of(node, source);
             if (!forced) {
                 ReplicaComparison before = compare(false, both, until);
-                if (!checks.isSound(source)) {
+                if (!checks.allowsCopyFrom(source)) {
                     throw new IOException(
                             "node " + source + " is out of service or in the minority: " + before
                                     + ". Check the order of the ids. If its state is the right one, force the repair (--force, force=true or ClusterAdmin.forceRepair)");
@@ -109,7 +110,7 @@ public final class CheckRequests {
 
     private ReplicaComparison compare(boolean forced, List<PeerId> required, long until)
             throws IOException, InterruptedException {
-        Zxid prepare = beginRound(true, forced, required, until);
+        Zxid prepare = beginComparison(true, forced, required, until);
         await(
                 () -> Optional.ofNullable(latest())
                         .filter(result -> result.position().isAfter(prepare))
@@ -118,7 +119,7 @@ public final class CheckRequests {
         return Objects.requireNonNull(latest());
     }
 
-    private Zxid beginRound(boolean confirming, boolean forced, List<PeerId> required, long until)
+    private Zxid beginComparison(boolean confirming, boolean forced, List<PeerId> required, long until)
             throws IOException, InterruptedException {
         Zxid prepare = prepare(required, until);
         propose(new CheckRecord.Compare(prepare, confirming, forced), until);
@@ -130,8 +131,8 @@ public final class CheckRequests {
         long halfTime = until - (until - System.nanoTime()) / 2;
         for (long pauseMillis = 50; ; pauseMillis = Math.min(2 * pauseMillis, 1000)) {
             Zxid prepare = propose(new CheckRecord.Prepare(), until);
-            long silentAt = System.nanoTime() + ReplicaChecks.SILENCE_NANOS;
-            Set<PeerId> expected = context.connected();
+            long silentAt = System.nanoTime() + ReplicaControl.SILENCE_NANOS;
+            Set<PeerId> expected = checks.connected(context.board().peer());
             expected.addAll(required);
             await(
                     () -> checks.repliesTo(prepare).keySet().containsAll(expected) || System.nanoTime() - silentAt >= 0,

@@ -5,38 +5,28 @@ import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
-import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
-import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
-import io.zab.protocol.control.CheckRecord.Prepare;
 import io.zab.protocol.control.CheckRecord.Prepared;
 import io.zab.protocol.control.CheckRecord.Repair;
 import io.zab.protocol.control.CheckRecord.Repaired;
 import io.zab.protocol.control.CheckRecord.Reported;
+import io.zab.protocol.control.ReplicaControl;
+import io.zab.protocol.control.ReplicaEffects;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Acts on the {@link CheckRecord}s in the log, and takes this node out of service if a majority contradicts it. The
- * protocol thread takes the monitor, so it is never held during I/O or application code.
- */
-public final class ReplicaChecks implements ApplyThread.Checks {
-    /** How long to wait for a node that may be down or run an older version. */
-    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+/** Drives {@link ReplicaControl} on the apply thread, and performs its effects: hashing, files and the copying of a state. */
+public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     private record Received(PeerId from, CheckRecord record) {}
 
@@ -45,32 +35,19 @@ public final class ReplicaChecks implements ApplyThread.Checks {
     private final StateRepair repair;
     private final long everyTransactions;
     private final long everyBytes;
-    private volatile boolean diverged;
-    private volatile @Nullable ReplicaComparison latest;
-
-    // Apply thread.
+    private final ReplicaControl control;
     private final List<Received> inBatch = new ArrayList<>();
     private final BooleanSupplier registered;
-    private final Map<Integer, Zxid> storedAgreements;
+
     private boolean hasData;
     private long transactions;
     private long bytes;
 
-    /** False while the node replays the records from before its start. It acts on none of them. */
-    private boolean live;
+    /** The effects of the current record. The protocol thread takes the control's monitor, so they run after it is released. */
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
 
-    // Guarded by this.
-    private final Schedule schedule = new Schedule(System.nanoTime());
-    private final Map<PeerId, Prepared> prepared = new TreeMap<>();
-    private final Map<PeerId, Repaired> repaired = new TreeMap<>();
-    private final Set<PeerId> awaited = new TreeSet<>();
-    private Round round = new Round(Zxid.NONE, false, Set.of());
-    private long roundNanos;
-    private boolean roundIsLive;
-    private boolean unpublished;
-    private boolean roundIsForced;
-    private Zxid lastForced = Zxid.NONE;
-    private List<PeerId> sound = List.of();
+    /** Whether a repair has used the current batch's position for its snapshot. */
+    private boolean replaced;
 
     /** @param registered whether this process's registration record has been applied */
     public ReplicaChecks(
@@ -86,15 +63,25 @@ public final class ReplicaChecks implements ApplyThread.Checks {
         this.everyTransactions = everyTransactions;
         this.everyBytes = everyBytes;
         try {
-            diverged = context.disk().exists(RepairFiles.MARKER);
-            storedAgreements = RepairFiles.readAgreements(context.disk());
+            control = new ReplicaControl(
+                    context.self(),
+                    context.disk().exists(RepairFiles.MARKER)
+                            ? ReplicaControl.Standing.SUSPENDED
+                            : ReplicaControl.Standing.SERVING,
+                    RepairFiles.readAgreements(context.disk()),
+                    this,
+                    System.nanoTime());
         } catch (IOException e) {
             throw new DataDirectoryException(context.disk().describe() + " cannot be read: " + e, e);
         }
         publishService();
     }
 
-    // ---- Apply thread
+    ReplicaControl control() {
+        return control;
+    }
+
+    // ---- Inputs
 
     @Override
     public void onStart() {
@@ -114,30 +101,20 @@ public final class ReplicaChecks implements ApplyThread.Checks {
     }
 
     @Override
-    public synchronized void onRegistration(PeerId peer) {
-        awaited.remove(peer);
-        prepared.remove(peer);
-        if (live && hasData && !voters().contains(peer)) {
-            schedule.onObserverJoined();
-        }
+    public void onRegistration(PeerId peer) {
+        control.registered(peer, hasData, members());
     }
 
     @Override
     public void onRestore() {
         hasData = true;
-        live = false;
-        checkLive();
+        control.restored();
+        checkCaughtUp();
     }
 
-    private void checkLive() {
-        if (!live && registered.getAsBoolean()) {
-            live = true;
-            synchronized (this) {
-                roundIsLive = false;
-                if (diverged || (hasData && !context.board().isObserver())) {
-                    schedule.onDoubt();
-                }
-            }
+    private void checkCaughtUp() {
+        if (control.isReplaying() && registered.getAsBoolean()) {
+            control.caughtUp(hasData, members());
         }
     }
 
@@ -146,104 +123,68 @@ public final class ReplicaChecks implements ApplyThread.Checks {
         if (transactions >= everyTransactions || bytes >= everyBytes) {
             transactions = 0;
             bytes = 0;
-            synchronized (this) {
-                schedule.onSnapshotInterval();
-            }
+            control.snapshotIntervalPassed();
         }
-        boolean replaced = false;
+        replaced = false;
         for (Received each : inBatch) {
-            if (each.record instanceof Repair request) {
-                replaced = replaced || (live && onRepair(request, position));
-            } else {
-                onRecord(each.from, each.record, position);
+            if (!(replaced && each.record instanceof Repair)) {
+                control.applied(each.from, each.record, position, members(), System.nanoTime());
+            }
+            while (!deferred.isEmpty()) {
+                deferred.remove().run();
             }
         }
         inBatch.clear();
-        checkLive();
+        checkCaughtUp();
         return replaced;
     }
 
-    private void onRecord(PeerId from, CheckRecord record, Zxid position) {
-        if (record instanceof Compare compare) {
-            if (beginRound(compare, position)) {
-                report(position, compare);
-            }
-        } else if (record instanceof Reported report) {
-            onReported(from, report);
-            storeAgreements();
-        } else {
-            collect(from, record, position);
-        }
+    private PeerMembers members() {
+        return context.board().peer().members();
     }
 
-    private synchronized void collect(PeerId from, CheckRecord record, Zxid position) {
-        if (record instanceof Prepare && live) {
-            schedule.postpone(System.nanoTime());
-            context.snapshots().postpone(2 * SILENCE_NANOS);
-            context.send(new Prepared(position, context.snapshots().thread() != null));
-        } else if (record instanceof Prepared reply) {
-            prepared.put(from, reply);
-        } else if (record instanceof Digest digest) {
-            round.add(from, digest);
-        } else if (record instanceof Repaired outcome) {
-            repaired.put(from, outcome);
-        }
+    // ---- Effects
+
+    @Override
+    public void prepare(Zxid position) {
+        context.snapshots().postpone(2 * ReplicaControl.SILENCE_NANOS);
+        context.send(new Prepared(position, context.snapshots().thread() != null));
     }
 
-    private synchronized boolean beginRound(Compare compare, Zxid position) {
-        if (compare.prepare().isBefore(round.position)) {
-            return false;
-        }
-        if (unpublished) {
-            publish();
-        }
-        round = round.next(position, compare.confirming(), voters());
-        roundNanos = System.nanoTime();
-        roundIsLive = live;
-        roundIsForced = compare.forced();
-        prepared.values().removeIf(reply -> reply.prepare().isBefore(compare.prepare()));
-        awaited.clear();
-        awaited.addAll(prepared.keySet());
-        schedule.onRound();
-        return live;
+    @Override
+    public void report(Zxid position, boolean confirming, boolean diverged) {
+        deferred.add(() -> hash(position, confirming, diverged));
     }
 
-    private void report(Zxid position, Compare compare) {
+    private void hash(Zxid position, boolean confirming, boolean diverged) {
         context.snapshots().postpone(0);
         if (context.snapshots().thread() != null) {
-            context.send(new Reported(position, -1, diverged));
+            context.send(new Reported(position, -1, control.isSuspended()));
             return;
         }
         long began = System.nanoTime();
-        List<Supplier<@Nullable Digest>> tasks = digester.capture(position, compare.confirming(), this::votersAgreedAt);
-        Reported end = new Reported(position, tasks.size(), diverged && !compare.forced());
+        List<Supplier<@Nullable Digest>> tasks = digester.capture(position, confirming, control::votersAgreedAt);
+        Reported end = new Reported(position, tasks.size(), diverged);
         context.snapshots()
                 .runInstead(
                         () -> {
                             for (Supplier<@Nullable Digest> task : tasks) {
                                 Optional.ofNullable(task.get()).ifPresent(context::send);
                             }
-                            synchronized (this) {
-                                schedule.onHashed(System.nanoTime() - began);
-                            }
+                            control.hashed(System.nanoTime() - began);
                         },
                         () -> context.send(end));
     }
 
-    private synchronized Zxid votersAgreedAt(int mount) {
-        return Zxid.max(round.votersAgreedAt(mount), storedAgreements.getOrDefault(mount, Zxid.NONE));
+    @Override
+    public void storeAgreements(Map<Integer, Zxid> agreements) {
+        deferred.add(() -> writeAgreements(agreements));
     }
 
-    private void storeAgreements() {
-        Map<Integer, Zxid> before = new TreeMap<>(storedAgreements);
-        synchronized (this) {
-            if (roundIsLive) {
-                round.unanimousMounts().forEach(mount -> storedAgreements.put(mount, round.position));
-            }
-        }
-        if (!storedAgreements.equals(before) && context.users().enter()) {
+    private void writeAgreements(Map<Integer, Zxid> agreements) {
+        if (context.users().enter()) {
             try {
-                RepairFiles.writeAgreements(context.disk(), storedAgreements);
+                RepairFiles.writeAgreements(context.disk(), agreements);
             } catch (IOException e) {
                 context.log().warn("the position at which the replicas agreed could not be stored. Check the disk", e);
             } finally {
@@ -252,56 +193,55 @@ public final class ReplicaChecks implements ApplyThread.Checks {
         }
     }
 
-    private void onReported(PeerId from, Reported report) {
-        String result;
-        synchronized (this) {
-            round.add(from, report);
-            unpublished |= roundIsLive;
-            if (!roundIsLive
-                    || !context.board().peer().members().pendingVoters().isEmpty()
-                    || !(diverged ? round.isCleared(context.self()) : round.isOutvoted(context.self()))) {
-                return;
-            }
-            if (!diverged && !round.confirming) {
-                schedule.onDoubt();
-                return;
-            }
-            result = round.result(Set.of()).toString();
-            diverged = !diverged;
-            publishService();
-        }
-        if (diverged) {
+    @Override
+    public void suspend(ReplicaComparison evidence) {
+        publishService();
+        deferred.add(() -> {
             context.log()
-                    .fatal("stopped serving: " + result + "; " + context.board().suspendedReason(), null);
-        } else {
-            context.log().info("serving again: " + result);
-        }
-        storeMarker(result);
+                    .fatal(
+                            "stopped serving: " + evidence + "; "
+                                    + context.board().suspendedReason(),
+                            null);
+            storeMarker(evidence.toString());
+        });
     }
 
-    private boolean onRepair(Repair request, Zxid position) {
-        if (request.source().equals(context.self())) {
-            repair.send(request, position);
-        }
-        if (!request.node().equals(context.self())) {
-            return false;
-        }
+    @Override
+    public void resume(ReplicaComparison evidence) {
+        publishService();
+        deferred.add(() -> {
+            context.log().info("serving again: " + evidence);
+            storeMarker("");
+        });
+    }
+
+    @Override
+    public void sendState(Repair request, Zxid position) {
+        deferred.add(() -> repair.send(request, position));
+    }
+
+    @Override
+    public void receiveState(Repair request, Zxid position) {
+        deferred.add(() -> replaceState(request, position));
+    }
+
+    private void replaceState(Repair request, Zxid position) {
         context.board().publishSuspended("the node is copying the state of node " + request.source());
         String error = repair.receive(request);
         if (error.isEmpty()) {
-            diverged = false;
+            control.repaired();
             storeMarker("");
             onRestore();
         }
         publishService();
         context.send(new Repaired(position, error));
-        return true;
+        replaced = true;
     }
 
     private void publishService() {
         context.board()
                 .publishSuspended(
-                        diverged
+                        control.isSuspended()
                                 ? "the state of this node differs from that of a majority of the voters. It still votes, but serves nothing until it is repaired with the repair command or ClusterAdmin.repair"
                                 : null);
     }
@@ -311,7 +251,7 @@ public final class ReplicaChecks implements ApplyThread.Checks {
             return;
         }
         try {
-            if (diverged) {
+            if (control.isSuspended()) {
                 RepairFiles.mark(context.disk(), reason);
             } else {
                 RepairFiles.unmark(context.disk());
@@ -323,37 +263,9 @@ public final class ReplicaChecks implements ApplyThread.Checks {
         }
     }
 
-    // ---- Any thread
-
-    private Set<PeerId> voters() {
-        return context.board().peer().members().voters();
-    }
-
-    /** Publishes a finished round, and returns whether this node should start the next one. */
-    synchronized boolean advance(PeerStatus status, long now) {
-        if (unpublished) {
-            awaited.removeIf(round::hasReported);
-            if (now - roundNanos >= SILENCE_NANOS) {
-                awaited.retainAll(context.connected());
-            }
-            // A node that hangs must not hide a difference between the others.
-            if (awaited.isEmpty() || (now - roundNanos >= 10 * SILENCE_NANOS && round.hasReported(context.self()))) {
-                publish();
-            }
-        }
-        PeerMembers members = status.members();
-        boolean alone = members.voters().size() + members.observers().size() < 2 && !diverged;
-        boolean due = schedule.isDue(now, List.copyOf(members.voters()).indexOf(context.self()));
-        if (due || !status.ready()) {
-            schedule.postpone(now);
-        }
-        return due && status.ready() && !alone;
-    }
-
-    private void publish() {
-        unpublished = false;
-        ReplicaComparison before = latest;
-        ReplicaComparison result = round.result(context.board().peer().members().observers());
+    /** The protocol thread calls this too. */
+    @Override
+    public void compared(@Nullable ReplicaComparison before, ReplicaComparison result) {
         boolean differed = before != null && !before.differences().isEmpty();
         if (result.differences().isEmpty()) {
             if (differed) {
@@ -366,42 +278,5 @@ public final class ReplicaChecks implements ApplyThread.Checks {
                                     + ". Check that apply is deterministic and the same on all nodes, then repair the wrong ones",
                             null);
         }
-        sound = round.soundNodes();
-        if (roundIsForced && awaited.stream().allMatch(round::hasReported)) {
-            lastForced = round.position;
-        }
-        latest = result;
-    }
-
-    synchronized boolean isSound(PeerId node) {
-        return sound.contains(node);
-    }
-
-    /** Returns the position of the last forced round that no other round has cut short. */
-    synchronized Zxid lastForced() {
-        return lastForced;
-    }
-
-    @Nullable
-    ReplicaComparison latest() {
-        return latest;
-    }
-
-    synchronized boolean needsConfirmation() {
-        return !diverged && round.isOutvoted(context.self());
-    }
-
-    /** Returns the nodes that have replied to this or a later {@link Prepare}, and whether each is busy. */
-    synchronized Map<PeerId, Boolean> repliesTo(Zxid prepare) {
-        return prepared.entrySet().stream()
-                .filter(entry -> !entry.getValue().prepare().isBefore(prepare))
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().busy()));
-    }
-
-    /** Returns the error of a repair, which is empty after a success, or null if it has not ended. */
-    synchronized @Nullable String outcomeOf(PeerId node, Zxid request) {
-        Repaired outcome = repaired.get(node);
-        return outcome == null || outcome.position().isBefore(request) ? null : outcome.error();
     }
 }

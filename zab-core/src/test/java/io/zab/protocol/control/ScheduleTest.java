@@ -1,4 +1,4 @@
-package io.zab.runtime.compare;
+package io.zab.protocol.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ class ScheduleTest {
         schedule.onDoubt();
         schedule.onSnapshotInterval();
         schedule.onObserverJoined();
-        schedule.onRound();
+        schedule.onComparison();
         assertThat(schedule.isDue(86_400 * SECOND, 0)).isFalse();
     }
 

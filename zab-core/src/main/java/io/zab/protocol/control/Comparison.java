@@ -1,4 +1,4 @@
-package io.zab.runtime.compare;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
@@ -20,13 +20,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The digests at one log position, and what follows from them. Not thread-safe. */
-final class Round {
+final class Comparison {
     private record Subject(int id, String mount, int version) {}
 
     private record Replica(int mount, PeerId node) {}
 
     final Zxid position;
     final boolean confirming;
+    final boolean forced;
     private final Set<PeerId> voters;
     private final Map<Subject, Map<PeerId, Digest>> digests = new LinkedHashMap<>();
     private final Map<PeerId, Reported> reports = new TreeMap<>();
@@ -34,14 +35,15 @@ final class Round {
     /** The last earlier position at which a replica agreed with a majority, or with all others. */
     private final Map<Replica, Zxid> agreed = new HashMap<>();
 
-    Round(Zxid position, boolean confirming, Set<PeerId> voters) {
+    Comparison(Zxid position, boolean confirming, boolean forced, Set<PeerId> voters) {
         this.position = position;
         this.confirming = confirming;
+        this.forced = forced;
         this.voters = voters;
     }
 
-    Round next(Zxid at, boolean confirms, Set<PeerId> nextVoters) {
-        Round next = new Round(at, confirms, nextVoters);
+    Comparison next(Zxid at, boolean confirms, boolean forces, Set<PeerId> nextVoters) {
+        Comparison next = new Comparison(at, confirms, forces, nextVoters);
         next.agreed.putAll(agreed);
         next.agreed.keySet().removeIf(replica -> !nextVoters.contains(replica.node) && !hasReported(replica.node));
         digests.forEach((subject, all) -> {
@@ -89,7 +91,7 @@ final class Round {
 
     ReplicaComparison result(Set<PeerId> observers) {
         Set<PeerId> checked = new TreeSet<>(reports.keySet());
-        checked.removeIf(node -> !isWhole(node));
+        checked.removeIf(node -> !hasAllDigests(node));
         List<Difference> differences = new ArrayList<>();
         digests.forEach((subject, all) -> {
             List<List<PeerId>> sides = sides(all);
@@ -122,12 +124,29 @@ final class Round {
                 .equals(subject);
     }
 
-    /** Returns whether a majority contradicts one of the node's own digests. Only a confirming round proves it. */
-    boolean isOutvoted(PeerId node) {
+    Verdict verdict(PeerId node) {
+        if (isOutvoted(node)) {
+            return Verdict.OUTVOTED;
+        }
+        if (matchesMajority(node)) {
+            return isInMinority(node) ? Verdict.SNAPSHOT_DIFFERS : Verdict.CONFIRMED;
+        }
+        return isInService(node) && !isInMinority(node) ? Verdict.UNDISPUTED : Verdict.DOUBTFUL;
+    }
+
+    /** Returns the verdicts on the nodes that have reported. */
+    Map<PeerId, Verdict> verdicts() {
+        Map<PeerId, Verdict> verdicts = new TreeMap<>();
+        reports.keySet().forEach(node -> verdicts.put(node, verdict(node)));
+        return verdicts;
+    }
+
+    private boolean isOutvoted(PeerId node) {
         return ownDigests(node)
                 .anyMatch(all -> sides(all).stream()
-                        .anyMatch(side -> isMajority(
-                                side.stream().filter(this::isTrusted).filter(other -> contradicts(all, node, other)))));
+                        .anyMatch(side -> isMajority(side.stream()
+                                .filter(this::isInService)
+                                .filter(other -> contradicts(all, node, other)))));
     }
 
     /** If the code differs or the snapshots are equal, the digest may have changed while the state has not. */
@@ -140,24 +159,21 @@ final class Round {
     }
 
     /** Returns whether each of the node's own digests is that of a majority, or of all voters. */
-    boolean isCleared(PeerId node) {
-        return isWhole(node)
+    private boolean matchesMajority(PeerId node) {
+        return hasAllDigests(node)
                 && ownDigests(node)
                         .allMatch(all -> sides(all).stream()
                                 .filter(side -> side.contains(node))
                                 .anyMatch(side -> side.containsAll(voters)
-                                        || isMajority(side.stream().filter(this::isTrusted))));
+                                        || isMajority(side.stream().filter(this::isInService))));
     }
 
-    /** Returns the nodes that are in service, and on no side that has fewer voters than another. */
-    List<PeerId> soundNodes() {
-        List<PeerId> sound = new ArrayList<>(reports.keySet());
-        sound.removeIf(node -> !isTrusted(node) && !isCleared(node));
-        for (Map<PeerId, Digest> all : digests.values()) {
-            long most = sides(all).stream().mapToLong(this::votersIn).max().orElse(0);
-            sides(all).stream().filter(side -> votersIn(side) < most).forEach(sound::removeAll);
-        }
-        return sound;
+    /** Returns whether the node is on a side that has fewer voters than another. */
+    private boolean isInMinority(PeerId node) {
+        return digests.values().stream().map(Comparison::sides).anyMatch(sides -> {
+            long most = sides.stream().mapToLong(this::votersIn).max().orElse(0);
+            return sides.stream().anyMatch(side -> side.contains(node) && votersIn(side) < most);
+        });
     }
 
     private long votersIn(List<PeerId> side) {
@@ -171,7 +187,7 @@ final class Round {
                 .filter(all -> all.containsKey(node));
     }
 
-    private boolean isWhole(PeerId node) {
+    private boolean hasAllDigests(PeerId node) {
         Reported report = reports.get(node);
         return report != null
                 && report.digests()
@@ -181,7 +197,7 @@ final class Round {
     }
 
     /** A diverged node has no say, so a copy of its state cannot turn it into a majority. */
-    private boolean isTrusted(PeerId node) {
+    private boolean isInService(PeerId node) {
         Reported report = reports.get(node);
         return report != null && !report.diverged();
     }

@@ -1,10 +1,10 @@
-package io.zab.runtime.compare;
+package io.zab.protocol.control;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
-/** Decides when a node starts a comparison by itself. Times are {@link System#nanoTime} values. Not thread-safe. */
+/** Decides when a node starts a comparison by itself. Times are in nanoseconds. Not thread-safe. */
 final class Schedule {
-    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     /** Routine comparisons pause for this multiple of the time that hashing took, which bounds their cost. */
     private static final int PAUSE_FACTOR = 100;
@@ -37,7 +37,7 @@ final class Schedule {
         activeAt = now;
     }
 
-    void onRound() {
+    void onComparison() {
         urgent = false;
         changed = false;
         observerJoined = false;

@@ -1,4 +1,4 @@
-package io.zab.runtime.compare;
+package io.zab.protocol.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class RoundTest {
+class ComparisonTest {
     private static final Set<PeerId> VOTERS = Set.of(PeerId.of(1), PeerId.of(2), PeerId.of(3));
     private static final PeerId THIRD = PeerId.of(3);
-    private Round round = new Round(Zxid.of(1, 1), true, VOTERS);
+    private Comparison comparison = new Comparison(Zxid.of(1, 1), true, false, VOTERS);
 
     private void report(int node, int version, long code, long hash, long snapshotHash) {
-        round.add(PeerId.of(node), new Digest(round.position, 1, "sum", version, code, hash, snapshotHash, Zxid.NONE));
-        round.add(PeerId.of(node), new Reported(round.position, 1, false));
+        comparison.add(
+                PeerId.of(node),
+                new Digest(comparison.position, 1, "sum", version, code, hash, snapshotHash, Zxid.NONE));
+        comparison.add(PeerId.of(node), new Reported(comparison.position, 1, false));
     }
 
     private void hashes(long... hashes) {
@@ -26,33 +28,35 @@ class RoundTest {
         }
     }
 
-    private void nextRound() {
-        round = round.next(new Zxid(round.position.value() + 1), true, VOTERS);
+    private void nextComparison() {
+        comparison = comparison.next(new Zxid(comparison.position.value() + 1), true, false, VOTERS);
     }
 
     private List<PeerId> outvoted() {
-        return VOTERS.stream().filter(round::isOutvoted).toList();
+        return VOTERS.stream()
+                .filter(node -> comparison.verdict(node) == Verdict.OUTVOTED)
+                .toList();
     }
 
     @Test
     void majorityOutvotesTheMinority() {
         hashes(7, 7, 8);
         assertThat(outvoted()).containsExactly(THIRD);
-        assertThat(round.isCleared(THIRD)).isFalse();
+        assertThat(comparison.verdict(THIRD).endsSuspension()).isFalse();
     }
 
     @Test
     void picksNoSideWithoutAMajority() {
         hashes(7, 8, 9);
         assertThat(outvoted()).isEmpty();
-        assertThat(round.result(Set.of()).differences().get(0).sides()).hasSize(3);
+        assertThat(comparison.result(Set.of()).differences().get(0).sides()).hasSize(3);
     }
 
     @Test
     void observersCannotOutvoteVoters() {
         hashes(7, 7, 7, 8, 8, 8, 8);
         assertThat(outvoted()).isEmpty();
-        assertThat(round.isOutvoted(PeerId.of(4))).isTrue();
+        assertThat(comparison.verdict(PeerId.of(4))).isEqualTo(Verdict.OUTVOTED);
     }
 
     @Test
@@ -61,7 +65,8 @@ class RoundTest {
         report(2, 0, 0, 7, 7);
         report(3, 0, 0, 8, 8);
         assertThat(outvoted()).isEmpty();
-        assertThat(round.result(Set.of()).toString()).contains("[1, 2] and [3]", "HashMap");
+        assertThat(comparison.result(Set.of()).toString()).contains("[1, 2] and [3]", "HashMap");
+        assertThat(comparison.verdict(THIRD)).isEqualTo(Verdict.SNAPSHOT_DIFFERS);
     }
 
     @Test
@@ -69,7 +74,7 @@ class RoundTest {
         hashes(7, 7);
         report(3, 2, 0, 8, 8);
         assertThat(outvoted()).isEmpty();
-        assertThat(round.result(Set.of()).toString()).endsWith("nodes [1, 2] agree; unchecked: [3]");
+        assertThat(comparison.result(Set.of()).toString()).endsWith("nodes [1, 2] agree; unchecked: [3]");
     }
 
     @Test
@@ -89,32 +94,33 @@ class RoundTest {
     @Test
     void copyOfADivergedStateMakesNoMajority() {
         hashes(7, 8, 8);
-        round.add(THIRD, new Reported(round.position, 1, true));
+        comparison.add(THIRD, new Reported(comparison.position, 1, true));
         assertThat(outvoted()).isEmpty();
-        assertThat(round.isCleared(THIRD)).isFalse();
+        assertThat(comparison.verdict(THIRD).endsSuspension()).isFalse();
     }
 
     @Test
     void failedDigestDoesNotClearADivergedNode() {
         hashes(7, 7);
-        round.add(THIRD, new Reported(round.position, 1, true));
-        assertThat(round.isCleared(THIRD)).isFalse();
+        comparison.add(THIRD, new Reported(comparison.position, 1, true));
+        assertThat(comparison.verdict(THIRD).endsSuspension()).isFalse();
     }
 
     @Test
     void ignoresDigestOfAnotherPosition() {
         hashes(7, 7);
-        round.add(THIRD, new Digest(Zxid.of(1, 9), 1, "sum", 1, 0, 8, 8, Zxid.NONE));
+        comparison.add(THIRD, new Digest(Zxid.of(1, 9), 1, "sum", 1, 0, 8, 8, Zxid.NONE));
         assertThat(outvoted()).isEmpty();
     }
 
     @Test
-    void lastAgreementSkipsRoundsThatASideMissed() {
+    void lastAgreementSkipsComparisonsThatASideMissed() {
         hashes(5, 5, 5);
-        nextRound();
+        nextComparison();
         hashes(6, 6);
-        nextRound();
+        nextComparison();
         hashes(7, 7, 8);
-        assertThat(round.result(Set.of()).differences().get(0).lastAgreed()).isEqualTo(Zxid.of(1, 1));
+        assertThat(comparison.result(Set.of()).differences().get(0).lastAgreed())
+                .isEqualTo(Zxid.of(1, 1));
     }
 }

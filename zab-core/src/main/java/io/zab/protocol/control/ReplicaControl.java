@@ -1,0 +1,286 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import io.zab.ReplicaComparison;
+import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.CheckRecord.Compare;
+import io.zab.protocol.control.CheckRecord.Digest;
+import io.zab.protocol.control.CheckRecord.Prepare;
+import io.zab.protocol.control.CheckRecord.Prepared;
+import io.zab.protocol.control.CheckRecord.Repair;
+import io.zab.protocol.control.CheckRecord.Repaired;
+import io.zab.protocol.control.CheckRecord.Reported;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this node compares its state, and when it is suspended, resumed or overwritten.
+ *
+ * <p>These decisions concern the state at one log position. The thread that applies the log therefore passes in the records,
+ * as it does for {@link io.zab.protocol.Applier}. Other threads may call the remaining methods.
+ */
+public final class ReplicaControl {
+    /** How long to wait for a node that may be down or run an older version. */
+    public static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** Whether this node may serve its state. */
+    public enum Standing {
+        SERVING,
+        SUSPENDED
+    }
+
+    private enum Phase {
+        /** The node replays the records from before its start, and acts on none of them. */
+        REPLAYING,
+        /** The node acts on new records, but the current comparison is about an earlier state. */
+        CAUGHT_UP,
+        /** The node takes part in the current comparison. */
+        COMPARING
+    }
+
+    private final PeerId self;
+    private final ReplicaEffects effects;
+    private final Schedule schedule;
+    private final Map<Integer, Zxid> agreements;
+    private final Map<PeerId, Prepared> prepared = new TreeMap<>();
+    private final Map<PeerId, Repaired> repaired = new TreeMap<>();
+    private final Set<PeerId> awaited = new TreeSet<>();
+    private Standing standing;
+    private volatile Phase phase = Phase.REPLAYING;
+    private Comparison current = new Comparison(Zxid.NONE, false, false, Collections.emptySet());
+    private long beganNanos;
+    private boolean unpublished;
+
+    // The last published comparison.
+    private volatile @Nullable ReplicaComparison latest;
+    private Map<PeerId, Verdict> verdicts = Collections.emptyMap();
+    private Zxid lastForced = Zxid.NONE;
+
+    /** Starts with the standing and the agreements that an earlier process has stored. */
+    public ReplicaControl(
+            PeerId self, Standing standing, Map<Integer, Zxid> agreements, ReplicaEffects effects, long now) {
+        this.self = self;
+        this.standing = standing;
+        this.agreements = new TreeMap<>(agreements);
+        this.effects = effects;
+        this.schedule = new Schedule(now);
+    }
+
+    // ---- Inputs
+
+    /** Reports a peer's registration record, and whether the cluster had data by then. */
+    public synchronized void registered(PeerId peer, boolean hasData, PeerMembers members) {
+        awaited.remove(peer);
+        prepared.remove(peer);
+        if (!isReplaying() && hasData && !members.voters().contains(peer)) {
+            schedule.onObserverJoined();
+        }
+    }
+
+    /** Reports that a snapshot has replaced the state. */
+    public synchronized void restored() {
+        phase = Phase.REPLAYING;
+    }
+
+    /** Reports that the source's state has replaced this node's. */
+    public synchronized void repaired() {
+        standing = Standing.SERVING;
+        restored();
+    }
+
+    /** Ends the replay, because the state includes this process's registration record. */
+    public synchronized void caughtUp(boolean hasData, PeerMembers members) {
+        phase = Phase.CAUGHT_UP;
+        if (isSuspended() || (hasData && !members.observers().contains(self))) {
+            schedule.onDoubt();
+        }
+    }
+
+    public synchronized void snapshotIntervalPassed() {
+        schedule.onSnapshotInterval();
+    }
+
+    public synchronized void hashed(long elapsedNanos) {
+        schedule.onHashed(elapsedNanos);
+    }
+
+    /** Reports a record of the batch that ends at {@code position}, once that batch is applied. */
+    public synchronized void applied(PeerId from, CheckRecord record, Zxid position, PeerMembers members, long now) {
+        if (record instanceof Prepare && !isReplaying()) {
+            schedule.postpone(now);
+            effects.prepare(position);
+        } else if (record instanceof Prepared reply) {
+            prepared.put(from, reply);
+        } else if (record instanceof Compare compare && !compare.prepare().isBefore(current.position)) {
+            begin(compare, position, members, now);
+        } else if (record instanceof Digest digest) {
+            current.add(from, digest);
+        } else if (record instanceof Reported report) {
+            onReported(from, report, members);
+        } else if (record instanceof Repair request && !isReplaying()) {
+            onRepair(request, position);
+        } else if (record instanceof Repaired outcome) {
+            repaired.put(from, outcome);
+        }
+    }
+
+    private void begin(Compare compare, Zxid position, PeerMembers members, long now) {
+        if (unpublished) {
+            publish(members);
+        }
+        current = current.next(position, compare.confirming(), compare.forced(), members.voters());
+        beganNanos = now;
+        prepared.values().removeIf(reply -> reply.prepare().isBefore(compare.prepare()));
+        awaited.clear();
+        awaited.addAll(prepared.keySet());
+        schedule.onComparison();
+        if (!isReplaying()) {
+            phase = Phase.COMPARING;
+            effects.report(position, compare.confirming(), isSuspended() && !compare.forced());
+        }
+    }
+
+    private void onReported(PeerId from, Reported report, PeerMembers members) {
+        current.add(from, report);
+        if (phase != Phase.COMPARING) {
+            return;
+        }
+        unpublished = true;
+        if (members.pendingVoters().isEmpty()) {
+            actOn(current.verdict(self));
+        }
+        Map<Integer, Zxid> before = new TreeMap<>(agreements);
+        current.unanimousMounts().forEach(mount -> agreements.put(mount, current.position));
+        if (!agreements.equals(before)) {
+            effects.storeAgreements(new TreeMap<>(agreements));
+        }
+    }
+
+    private void actOn(Verdict own) {
+        if (isSuspended()) {
+            if (own.endsSuspension()) {
+                resume();
+            }
+        } else if (own == Verdict.OUTVOTED) {
+            if (current.confirming) {
+                suspend();
+            } else {
+                schedule.onDoubt();
+            }
+        }
+    }
+
+    private void suspend() {
+        standing = Standing.SUSPENDED;
+        effects.suspend(current.result(Collections.emptySet()));
+    }
+
+    private void resume() {
+        standing = Standing.SERVING;
+        effects.resume(current.result(Collections.emptySet()));
+    }
+
+    private void onRepair(Repair request, Zxid position) {
+        if (request.source().equals(self)) {
+            effects.sendState(request, position);
+        }
+        if (request.node().equals(self)) {
+            effects.receiveState(request, position);
+        }
+    }
+
+    /** Publishes a finished comparison, and returns whether this node should start the next one. */
+    public synchronized boolean advance(PeerStatus status, long now) {
+        if (unpublished) {
+            awaited.removeIf(current::hasReported);
+            if (now - beganNanos >= SILENCE_NANOS) {
+                awaited.retainAll(connected(status));
+            }
+            // A node that hangs must not hide a difference between the others.
+            if (awaited.isEmpty() || (now - beganNanos >= 10 * SILENCE_NANOS && current.hasReported(self))) {
+                publish(status.members());
+            }
+        }
+        PeerMembers members = status.members();
+        boolean alone = members.voters().size() + members.observers().size() < 2 && !isSuspended();
+        boolean due = schedule.isDue(now, List.copyOf(members.voters()).indexOf(self));
+        if (due || !status.ready()) {
+            schedule.postpone(now);
+        }
+        return due && status.ready() && !alone;
+    }
+
+    private void publish(PeerMembers members) {
+        unpublished = false;
+        ReplicaComparison result = current.result(members.observers());
+        effects.compared(latest, result);
+        verdicts = current.verdicts();
+        if (current.forced && awaited.stream().allMatch(current::hasReported)) {
+            lastForced = current.position;
+        }
+        latest = result;
+    }
+
+    // ---- Queries
+
+    public boolean isReplaying() {
+        return phase == Phase.REPLAYING;
+    }
+
+    public synchronized boolean isSuspended() {
+        return standing == Standing.SUSPENDED;
+    }
+
+    /** Returns whether the latest comparison lets a repair copy this node's state. */
+    public synchronized boolean allowsCopyFrom(PeerId node) {
+        return verdicts.getOrDefault(node, Verdict.DOUBTFUL).allowsCopy();
+    }
+
+    public synchronized Zxid votersAgreedAt(int mount) {
+        return Zxid.max(current.votersAgreedAt(mount), agreements.getOrDefault(mount, Zxid.NONE));
+    }
+
+    /** Returns the position of the last forced comparison that no other one has cut short. */
+    public synchronized Zxid lastForced() {
+        return lastForced;
+    }
+
+    public @Nullable ReplicaComparison latest() {
+        return latest;
+    }
+
+    public synchronized boolean needsConfirmation() {
+        return !isSuspended() && current.verdict(self) == Verdict.OUTVOTED;
+    }
+
+    /** Returns this node, and the voters and observers that are connected to it. */
+    public Set<PeerId> connected(PeerStatus status) {
+        Set<PeerId> nodes = new TreeSet<>(status.members().observers());
+        nodes.add(self);
+        status.peers().stream().filter(PeerStatus.Other::connected).forEach(other -> nodes.add(other.peer()));
+        return nodes;
+    }
+
+    /** Returns the nodes that have replied to this or a later {@link Prepare}, and whether each is busy. */
+    public synchronized Map<PeerId, Boolean> repliesTo(Zxid prepare) {
+        return prepared.entrySet().stream()
+                .filter(entry -> !entry.getValue().prepare().isBefore(prepare))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().busy()));
+    }
+
+    /** Returns the error of a repair, which is empty after a success, or null if it has not ended. */
+    public synchronized @Nullable String outcomeOf(PeerId node, Zxid request) {
+        Repaired outcome = repaired.get(node);
+        return outcome == null || outcome.position().isBefore(request) ? null : outcome.error();
+    }
+}

@@ -1,0 +1,35 @@
+package io.zab.protocol.control;
+
+import io.zab.ReplicaComparison;
+import io.zab.Zxid;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link ReplicaControl} asks of its driver. It holds its monitor, so the driver must do slow work after the input. */
+public interface ReplicaEffects {
+    /** Postpones snapshots, and proposes a {@link CheckRecord.Prepared}. */
+    void prepare(Zxid position);
+
+    /**
+     * Hashes the states at this position, and proposes the digests and a {@link CheckRecord.Reported}.
+     *
+     * @param diverged whether the report must deny this node a say
+     */
+    void report(Zxid position, boolean confirming, boolean diverged);
+
+    /** Takes this node out of service, also after a restart. */
+    void suspend(ReplicaComparison evidence);
+
+    void resume(ReplicaComparison evidence);
+
+    /** Stores, by mount id, the last position at which all voters agreed. */
+    void storeAgreements(Map<Integer, Zxid> agreements);
+
+    void sendState(CheckRecord.Repair request, Zxid position);
+
+    /** Overwrites this node's state with the source's. The driver reports a success with {@link ReplicaControl#repaired}. */
+    void receiveState(CheckRecord.Repair request, Zxid position);
+
+    /** Reports a finished comparison, with the one before it. */
+    void compared(@Nullable ReplicaComparison before, ReplicaComparison result);
+}

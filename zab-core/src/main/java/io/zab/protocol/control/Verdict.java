@@ -1,0 +1,24 @@
+package io.zab.protocol.control;
+
+/** What a {@link Comparison} shows about one node's state. */
+enum Verdict {
+    /** Each digest that its state machines define is that of a majority, and it is in no minority. */
+    CONFIRMED,
+    /** Like {@link #CONFIRMED}, but the hash of a snapshot is in the minority. Equal states can have different snapshots. */
+    SNAPSHOT_DIFFERS,
+    /** The node is in service and in no minority, but no majority confirms all of its state. */
+    UNDISPUTED,
+    /** No majority confirms or contradicts the node, and it is silent, suspended or in a minority. */
+    DOUBTFUL,
+    /** A majority contradicts a digest that its state machines define. Only a confirming comparison proves that. */
+    OUTVOTED;
+
+    boolean endsSuspension() {
+        return this == CONFIRMED || this == SNAPSHOT_DIFFERS;
+    }
+
+    /** Returns whether a repair may copy the node's state without being forced. */
+    boolean allowsCopy() {
+        return this == CONFIRMED || this == UNDISPUTED;
+    }
+}
