@@ -7,7 +7,7 @@ import io.zab.message.FormationId;
 import io.zab.message.Message;
 import io.zab.protocol.ForeignNode;
 import io.zab.protocol.Peer;
-import io.zab.protocol.control.VoterCandidates;
+import io.zab.protocol.control.Control;
 import io.zab.runtime.compare.StateTransfer;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.status.PeerErrors;
@@ -29,7 +29,7 @@ final class LinkInputs implements LinkListener {
     private final StopSignal stop;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
-    private final VoterCandidates candidates;
+    private final Control control;
     private final ObserverIdCheck id;
     private final ClusterIdWatch clusterIdWatch;
     private final ChangeRelay relay;
@@ -44,14 +44,14 @@ final class LinkInputs implements LinkListener {
             StopSignal stop,
             PeerErrors peerErrors,
             MountEvents mountEvents,
-            VoterCandidates candidates,
+            Control control,
             ObserverIdCheck id,
             ClusterIdWatch clusterIdWatch,
             ChangeRelay relay,
             StateTransfer transfer,
             PayloadLimitWatch payloadLimit,
             NodeLog log) {
-        this.candidates = candidates;
+        this.control = control;
         this.id = id;
         this.clusterIdWatch = clusterIdWatch;
         this.relay = relay;
@@ -150,7 +150,7 @@ final class LinkInputs implements LinkListener {
 
         @Override
         public void deliverTo(Peer peer) {
-            candidates.forget(from);
+            control.linkDown(from);
             clusterIdWatch.onLinkDown(from);
             relay.onLinkDown(from);
             payloadLimit.onLinkDown(from);

@@ -32,7 +32,7 @@ record LocalChange(VoterChange change, long deadlineNanos, ChangeObstacles obsta
 
     @Override
     public @Nullable String unreadyReason(PeerId added) {
-        return obstacles.candidates().unreadyReason(added);
+        return obstacles.control().obstacleToVoting(added);
     }
 
     @Override

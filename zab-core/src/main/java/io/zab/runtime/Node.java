@@ -73,6 +73,7 @@ final class Node implements ZabNode, DriverControl {
     private final PayloadLimitWatch payloadLimit;
     private final boolean hasStateMachine;
     private final MountGate mounts;
+    private final ControlDriver driver;
     private final MountEvents mountEvents;
     private final NodeMetrics metrics;
     private final ClusterAdmin admin;
@@ -94,6 +95,7 @@ final class Node implements ZabNode, DriverControl {
             NodeThreads threads,
             Store store,
             Resizer resizer,
+            ControlDriver driver,
             MountGate mounts,
             MountEvents mountEvents,
             NodeMetrics metrics,
@@ -103,6 +105,7 @@ final class Node implements ZabNode, DriverControl {
         this.metrics = metrics;
         this.health = new HealthChecks(config.timeouts(), config.addresses().containsKey(config.self()));
         this.mounts = mounts;
+        this.driver = driver;
         this.mountEvents = mountEvents;
         this.hasStateMachine = config.stateMachine() != null;
         this.mailbox = mailbox;
@@ -251,7 +254,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public void awaitMountsActive(Duration within) throws TimeoutException, InterruptedException {
-        mounts.awaitAllActive(within);
+        driver.active().awaitAllActive(within);
     }
 
     @Override

@@ -23,19 +23,20 @@ final class NodeMountHost implements MountHost {
     private final int id;
     private final Node node;
     private final NodeConfig config;
-    private final MountGate gate;
+    private final ControlDriver driver;
     private final StatusBoard board;
     private final StopSignal stop;
     private final String label;
 
-    NodeMountHost(MountSpec mount, Node node, NodeConfig config, MountGate gate, StatusBoard board, StopSignal stop) {
+    NodeMountHost(
+            MountSpec mount, Node node, NodeConfig config, ControlDriver driver, StatusBoard board, StopSignal stop) {
         this.board = board;
         this.stop = stop;
         this.id = mount.id();
         this.label = mount.descriptor().label();
         this.node = node;
         this.config = config;
-        this.gate = gate;
+        this.driver = driver;
     }
 
     @Override
@@ -70,12 +71,12 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public int activeVersion() {
-        return gate.activeVersion(id);
+        return driver.active().activeVersion(id);
     }
 
     @Override
     public Zxid restoredFrom() {
-        return gate.restoredFrom();
+        return driver.restoredFrom();
     }
 
     @Override
@@ -94,12 +95,12 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public void requestVersion() {
-        gate.requestVersion(id);
+        driver.requestVersion(id);
     }
 
     @Override
     public String describeInactiveVersion() {
-        return gate.requests().describeMissing(id);
+        return driver.describeRequest(id);
     }
 
     @Override

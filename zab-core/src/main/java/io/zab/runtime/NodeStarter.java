@@ -95,6 +95,7 @@ public final class NodeStarter {
     private final StopSignal stop;
     private final RoundRunner rounds;
     private final InflightProposals inflight;
+    private final ControlDriver driver;
     private final MountGate mounts;
     private final MountEvents mountEvents;
     private final ClusterIdWatch clusterIdWatch;
@@ -125,10 +126,10 @@ public final class NodeStarter {
                 settingNames);
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         this.rounds = new RoundRunner(mailbox, stop);
-        int reserved = MountGate.reservedPermits(config);
-        int controlPermits = MountHost.CONTROL_PERMITS + reserved;
+        this.driver = new ControlDriver(config, mailbox, permits, board, stop, log);
+        int controlPermits = MountHost.CONTROL_PERMITS + driver.reservedPermits();
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
-        this.mounts = new MountGate(config, mailbox, permits, board, stop, log);
+        this.mounts = new MountGate(config, driver.control(), permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), stop, log);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
@@ -144,7 +145,7 @@ public final class NodeStarter {
                                 .allMatch(entry -> entry.zxid().equals(entry.sealedAt())),
                 (Disk) config.disk(),
                 log);
-        this.relay = new ChangeRelay(new ChangeObstacles(mounts.candidates(), board.peerErrors()), resizer, log);
+        this.relay = new ChangeRelay(new ChangeObstacles(driver.control(), board.peerErrors()), resizer, log);
     }
 
     /**
@@ -213,7 +214,7 @@ public final class NodeStarter {
                                 stop,
                                 board.peerErrors(),
                                 mountEvents,
-                                mounts.candidates(),
+                                driver.control(),
                                 id,
                                 clusterIdWatch,
                                 relay,
@@ -246,7 +247,7 @@ public final class NodeStarter {
         LogThread logThread = new LogThread(store, users, space, rounds, stop, log);
         logThread.afterStoreClosed(() -> ObserverIdCheck.replaceIfSuperseded(config, store, stop));
         FirstWrites firstWrites = new FirstWrites(mailbox);
-        MountTable machines = new MountTable(config.mounts(), mounts.unnamed(), mounts::onActive);
+        MountTable machines = new MountTable(config.mounts(), driver.unnamed(), driver::onActive);
         StateMachineRunner runner = new StateMachineRunner(machines, store, users, log, firstWrites::applied);
         SnapshotWriter snapshots = new SnapshotWriter(
                 runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());
@@ -261,7 +262,7 @@ public final class NodeStarter {
                 board,
                 rounds,
                 stop,
-                mounts);
+                driver);
 
         CheckContext context = new CheckContext(
                 config.self(),
@@ -327,6 +328,7 @@ public final class NodeStarter {
                 threads,
                 store,
                 resizer,
+                driver,
                 mounts,
                 mountEvents,
                 log.metrics(),
@@ -391,13 +393,14 @@ public final class NodeStarter {
                 new StatusPublisher(peer, effects, board, disk, stalls, onStatus, callbacks, mountEvents, log);
         OpenRequests requests = new OpenRequests(inflight, reads, effects);
         ShutdownSequence shutdown = new ShutdownSequence(
-                peer, mailbox, requests, effects, status, mounts, endpoint, closeOthers, stop, log);
-        return new ProtocolThread(peer, rounds, requests, mounts, effects, status, shutdown, stop, heartbeat.toNanos());
+                peer, mailbox, requests, effects, status, driver.active(), endpoint, closeOthers, stop, log);
+        return new ProtocolThread(
+                peer, driver.control(), rounds, requests, mounts, effects, status, shutdown, stop, heartbeat.toNanos());
     }
 
     private void startMounts(Node node) {
         for (MountSpec mount : config.mounts()) {
-            MountHost host = new NodeMountHost(mount, node, config, mounts, board, stop);
+            MountHost host = new NodeMountHost(mount, node, config, driver, board, stop);
             mount.attach().accept(host);
             mount.listener().onStart(host);
         }

@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import io.zab.Reason;
 import io.zab.protocol.Peer;
+import io.zab.protocol.control.Control;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.RoundRunner;
@@ -22,6 +23,7 @@ final class ProtocolThread implements Runnable {
     private static final long ROUND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Peer peer;
+    private final Control control;
     private final RoundRunner rounds;
     private final OpenRequests requests;
     private final MountGate mounts;
@@ -33,6 +35,7 @@ final class ProtocolThread implements Runnable {
 
     ProtocolThread(
             Peer peer,
+            Control control,
             RoundRunner rounds,
             OpenRequests requests,
             MountGate mounts,
@@ -42,6 +45,7 @@ final class ProtocolThread implements Runnable {
             StopSignal stop,
             long heartbeatNanos) {
         this.peer = peer;
+        this.control = control;
         this.rounds = rounds;
         this.requests = requests;
         this.mounts = mounts;
@@ -72,6 +76,7 @@ final class ProtocolThread implements Runnable {
         effects.commitDelay().beginRound(now);
         peer.limitLeaderSilence(status.leaderSilenceMaxNanos());
         peer.tick(now, System.currentTimeMillis());
+        control.tick(status.published(), now);
         // Register all requests first, so that they are still settled if the peer throws on an earlier input.
         for (Input input : inputs) {
             requests.register(input);
@@ -83,6 +88,7 @@ final class ProtocolThread implements Runnable {
                 input.deliverTo(peer);
             }
         }
+        control.endOfInput(peer.payloadLimit().current());
         mounts.advance(peer, effects, now);
         effects.changes().relay().advance(peer, now);
         status.measureApplyStall(now);
@@ -93,6 +99,7 @@ final class ProtocolThread implements Runnable {
         }
         boolean idle = peer.idleNanos() > 0
                 && mounts.isIdle()
+                && control.isIdle()
                 && effects.changes().relay().isIdle();
         status.afterRound(idle || inputs.isEmpty(), now);
         rounds.runAgainBy(now + (idle ? peer.idleNanos() : roundNanos));

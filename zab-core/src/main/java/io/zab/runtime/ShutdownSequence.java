@@ -21,7 +21,7 @@ final class ShutdownSequence {
     private final OpenRequests requests;
     private final NodeEffects effects;
     private final StatusPublisher status;
-    private final MountGate mounts;
+    private final ActiveMounts mounts;
     private final Endpoint endpoint;
     private final Runnable closeOthers;
     private final StopSignal stop;
@@ -33,7 +33,7 @@ final class ShutdownSequence {
             OpenRequests requests,
             NodeEffects effects,
             StatusPublisher status,
-            MountGate mounts,
+            ActiveMounts mounts,
             Endpoint endpoint,
             Runnable closeOthers,
             StopSignal stop,

@@ -101,6 +101,10 @@ final class StatusPublisher {
         }
     }
 
+    PeerStatus published() {
+        return board.peer();
+    }
+
     void publishFailure(Throwable failure) {
         board.publishFailure(failure);
     }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
  * announcements, because its new process may run other code. A connected observer holds up an activation until it
  * has replied that it runs the version or skips the mount.
  */
-public final class MountActivation {
-    public static final long REPEAT_NANOS = 1_000_000_000;
+final class MountActivation {
+    static final long REPEAT_NANOS = 1_000_000_000;
 
     /** A record that this node should propose: an announcement, or else an activation. */
-    public record Proposal(MountVersion mount, boolean announcement) {}
+    record Proposal(MountVersion mount, boolean announcement) {}
 
     private static final class Progress {
         final MountVersion own;
@@ -41,13 +41,13 @@ public final class MountActivation {
     private List<PeerId> voters;
     private List<PeerId> observers = List.of();
 
-    public MountActivation(Collection<PeerId> voters, List<MountVersion> own) {
+    MountActivation(Collection<PeerId> voters, List<MountVersion> own) {
         this.voters = List.copyOf(voters);
         own.forEach(mount -> mounts.put(mount.id(), new Progress(mount)));
     }
 
     /** Sets the nodes whose announcements are needed, and returns whether they have changed. */
-    public boolean setMembers(Collection<PeerId> currentVoters, Collection<PeerId> currentObservers) {
+    boolean setMembers(Collection<PeerId> currentVoters, Collection<PeerId> currentObservers) {
         if (List.copyOf(currentVoters).equals(voters)
                 && List.copyOf(currentObservers).equals(observers)) {
             return false;
@@ -71,23 +71,23 @@ public final class MountActivation {
         return version == MountVersion.SKIPS ? Integer.MAX_VALUE : version;
     }
 
-    public void onAnnouncement(PeerId peer, MountVersion announced) {
+    void onAnnouncement(PeerId peer, MountVersion announced) {
         Progress mount = mounts.get(announced.id());
         if (mount != null && isMember(peer) && mount.own.name().equals(announced.name())) {
             mount.announced.put(peer, announced.version());
         }
     }
 
-    public void onRegistration(PeerId peer) {
+    void onRegistration(PeerId peer) {
         mounts.values().forEach(mount -> mount.announced.remove(peer));
     }
 
     /** Forgets all announcements, because the snapshot may cover registration records that would have erased them. */
-    public void onRestore() {
+    void onRestore() {
         mounts.values().forEach(mount -> mount.announced.clear());
     }
 
-    public void onActive(MountVersion active) {
+    void onActive(MountVersion active) {
         Progress mount = mounts.get(active.id());
         if (mount != null) {
             mount.active = Math.max(mount.active, active.version());
@@ -95,13 +95,13 @@ public final class MountActivation {
     }
 
     /** Returns 0 if no version is active. */
-    public int activeVersion(int id) {
+    int activeVersion(int id) {
         Progress mount = mounts.get(id);
         return mount == null ? 0 : mount.active;
     }
 
     /** Returns the mounts whose version on this node is not active yet. */
-    public List<MountVersion> pending() {
+    List<MountVersion> pending() {
         return mounts.values().stream()
                 .filter(mount -> mount.active < mount.own.version())
                 .map(mount -> mount.own)
@@ -109,7 +109,7 @@ public final class MountActivation {
     }
 
     /** Returns what to propose now. Call it only while the node is ready, so that no stale announcement counts. */
-    public List<Proposal> poll(long nowNanos) {
+    List<Proposal> poll(long nowNanos) {
         List<Proposal> proposals = new ArrayList<>();
         for (Progress mount : mounts.values()) {
             if (mount.active >= mount.own.version()) {
@@ -137,7 +137,7 @@ public final class MountActivation {
     }
 
     /** Explains why a version is not active, for an error message. */
-    public String describeMissing(int id, int version) {
+    String describeMissing(int id, int version) {
         Progress mount = mounts.get(id);
         if (mount == null) {
             return "this node has no mount " + id;

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * its connected observers. Once all voters, and all observers that they name, have replied, the requesting node
  * proposes the lowest of their versions. Nodes of 0.2.0 never reply. Without a request, nothing is written.
  */
-public final class RequestedActivation {
+final class RequestedActivation {
     /** A request lapses unless it is repeated within this time. */
-    public static final long REQUEST_NANOS = 3 * MountActivation.REPEAT_NANOS;
+    static final long REQUEST_NANOS = 3 * MountActivation.REPEAT_NANOS;
 
     private final PeerId self;
     private final MountVersion own;
@@ -33,16 +33,16 @@ public final class RequestedActivation {
     private boolean replyDue;
     private boolean activationProposed;
 
-    public RequestedActivation(PeerId self, MountVersion own) {
+    RequestedActivation(PeerId self, MountVersion own) {
         this.self = self;
         this.own = own;
     }
 
-    public MountVersion own() {
+    MountVersion own() {
         return own;
     }
 
-    public void request(long nowNanos) {
+    void request(long nowNanos) {
         if (!requesting) {
             requesting = true;
             announceAt = nowNanos;
@@ -50,7 +50,7 @@ public final class RequestedActivation {
         requestedAt = nowNanos;
     }
 
-    public void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
+    void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
         MountVersion theirs = announcement.mount();
         if (theirs.id() != own.id() || !theirs.name().equals(own.name())) {
             return;
@@ -65,27 +65,27 @@ public final class RequestedActivation {
     }
 
     /** Forgets a peer's reply, because its new process may run other code. */
-    public void onRegistration(PeerId peer) {
+    void onRegistration(PeerId peer) {
         replies.remove(peer);
     }
 
     /** Forgets all replies, because the snapshot may cover registration records. */
-    public void onRestore() {
+    void onRestore() {
         replies.clear();
     }
 
-    public void onActive(MountVersion activated) {
+    void onActive(MountVersion activated) {
         if (activated.id() == own.id()) {
             active = Math.max(active, activated.version());
         }
     }
 
-    public boolean isIdle() {
+    boolean isIdle() {
         return !requesting && !replyDue;
     }
 
     /** Returns what to announce now. Call it only while the node is ready. */
-    public List<Announcement.OfMount> poll(Collection<PeerId> observers, long nowNanos) {
+    List<Announcement.OfMount> poll(Collection<PeerId> observers, long nowNanos) {
         List<Announcement.OfMount> due = new ArrayList<>();
         if (requesting && (active >= own.version() || nowNanos - requestedAt > REQUEST_NANOS)) {
             requesting = false;
@@ -107,7 +107,8 @@ public final class RequestedActivation {
     }
 
     /** Returns the activation to propose now, or null. Call it after {@link #poll}. */
-    public @Nullable MountVersion takeActivation(Collection<PeerId> voters) {
+    @Nullable
+    MountVersion takeActivation(Collection<PeerId> voters) {
         int common = needed(voters).stream().mapToInt(this::versionOf).reduce(own.version(), Math::min);
         if (!requesting || activationProposed || common <= active) {
             return null;
@@ -117,7 +118,7 @@ public final class RequestedActivation {
     }
 
     /** Explains why the requested version is not active, for an error message. */
-    public String describeMissing(Collection<PeerId> voters) {
+    String describeMissing(Collection<PeerId> voters) {
         SortedSet<PeerId> missing = needed(voters);
         missing.removeIf(peer -> versionOf(peer) >= own.version());
         // Until this node's own reply is committed, the lack of the others shows only that commits are slow.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Before the cluster's first such write, a node asks the connected voters that have announced nothing. Voters up to
  * 0.3.0 never answer, so the wait is short.
  */
-public final class UnnamedWrites {
+final class UnnamedWrites {
     /** The only payload limit with which a server up to 0.3.0 runs. */
     private static final int OLD_SERVER_PAYLOAD_BYTES = 1_049_152;
 
@@ -40,8 +40,7 @@ public final class UnnamedWrites {
     /** When this node proposed the announcement that it has not applied yet, or null. */
     private @Nullable Long inFlightSince;
 
-    public UnnamedWrites(
-            PeerId self, MachineView machine, boolean listens, boolean hasMounts, int requestedPayloadBytes) {
+    UnnamedWrites(PeerId self, MachineView machine, boolean listens, boolean hasMounts, int requestedPayloadBytes) {
         this.requestedPayloadBytes = requestedPayloadBytes;
         this.self = self;
         this.machine = machine;
@@ -49,7 +48,7 @@ public final class UnnamedWrites {
         this.hasMounts = hasMounts;
     }
 
-    public void onAnnouncement(PeerId peer, Announcement announcement, long nowNanos) {
+    void onAnnouncement(PeerId peer, Announcement announcement, long nowNanos) {
         boolean asks = announcement instanceof Announcement.KindQuestion;
         if (!peer.equals(self)) {
             replyDue |= asks;
@@ -66,7 +65,7 @@ public final class UnnamedWrites {
     }
 
     /** Reports that a write is about to enter the log, so that this node asks the silent voters. */
-    public void onWrite(PeerStatus status) {
+    void onWrite(PeerStatus status) {
         if (needsConfirmation(status) && status.ready()) {
             writeWaiting = !silentVoters(status).isEmpty();
             if (!writeWaiting) {
@@ -77,7 +76,8 @@ public final class UnnamedWrites {
     }
 
     /** Returns what to announce now, or null. Call it only while the node is ready. */
-    public @Nullable Announcement poll(PeerStatus status, long nowNanos) {
+    @Nullable
+    Announcement poll(PeerStatus status, long nowNanos) {
         if (inFlightSince != null && nowNanos - inFlightSince < MountActivation.REPEAT_NANOS) {
             return null;
         }
@@ -97,7 +97,7 @@ public final class UnnamedWrites {
     }
 
     /** Returns whether a write must wait for the voters' announcements. */
-    public boolean mustWait(PeerStatus status, long nowNanos) {
+    boolean mustWait(PeerStatus status, long nowNanos) {
         boolean timedOut = question == Question.APPLIED && nowNanos - questionAppliedAt >= MountActivation.REPEAT_NANOS;
         return needsConfirmation(status)
                 && (!status.ready() || (!timedOut && !silentVoters(status).isEmpty()));
@@ -119,7 +119,8 @@ public final class UnnamedWrites {
     }
 
     /** Returns why a write that need not wait is refused, or null if it may enter the log. */
-    public @Nullable String refusal(PeerStatus status, int payloadBytesMax) {
+    @Nullable
+    String refusal(PeerStatus status, int payloadBytesMax) {
         Set<PeerId> voters = new TreeSet<>(status.members().voters());
         voters.addAll(status.members().pendingVoters());
         voters.remove(self);

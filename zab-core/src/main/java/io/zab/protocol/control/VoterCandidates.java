@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * covers every version that the current voters have activated or may still activate. A version that needs a request is
  * required only once it is active, because a connected observer without it prevents its activation.
  */
-public final class VoterCandidates {
+final class VoterCandidates {
     private final PeerId self;
     private final MachineView unnamed;
     private final List<MountVersion> own;
@@ -30,7 +30,7 @@ public final class VoterCandidates {
     private boolean announcing;
     private long announcedAt;
 
-    public VoterCandidates(PeerId self, List<MountVersion> mounts, MachineView unnamed) {
+    VoterCandidates(PeerId self, List<MountVersion> mounts, MachineView unnamed) {
         this.unnamed = unnamed;
         this.self = self;
         this.own = new ArrayList<>(mounts);
@@ -40,11 +40,11 @@ public final class VoterCandidates {
     }
 
     /** Lets a lower version of a mount suffice. Of several calls, the highest version counts. */
-    public void require(MountVersion mount) {
+    void require(MountVersion mount) {
         sufficient.merge(mount.id(), mount.version(), Math::max);
     }
 
-    public void onAnnouncement(PeerId peer, Announcement announcement) {
+    void onAnnouncement(PeerId peer, Announcement announcement) {
         Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new HashMap<>());
         if (announcement instanceof Announcement.OfMount theirs
                 && own.stream().anyMatch(each -> each.id() == theirs.mount().id())) {
@@ -53,7 +53,7 @@ public final class VoterCandidates {
     }
 
     /** Forgets a peer whose link is down or whose process is new, because its next process may run other code. */
-    public void forget(PeerId peer) {
+    void forget(PeerId peer) {
         announced.remove(peer);
     }
 
@@ -62,7 +62,7 @@ public final class VoterCandidates {
      *
      * @param candidate whether this node is a ready, listening observer
      */
-    public List<MountVersion> poll(boolean candidate, long nowNanos) {
+    List<MountVersion> poll(boolean candidate, long nowNanos) {
         if (!candidate || unnamed.isIncomplete()) {
             announcing = false;
             return List.of();
@@ -79,7 +79,8 @@ public final class VoterCandidates {
     }
 
     /** Returns why the peer cannot become a voter yet, with the remedy, or null if it can. */
-    public @Nullable String unreadyReason(PeerId peer) {
+    @Nullable
+    String unreadyReason(PeerId peer) {
         if (unnamed.kindOf(peer) == MachineKind.INCOMPLETE) {
             return "peer " + peer + " is incomplete: it has skipped data, as its status shows. Start it with the same"
                     + " state machines as the leader";

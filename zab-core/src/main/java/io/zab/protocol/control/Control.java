@@ -1,0 +1,171 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import io.zab.protocol.PeerStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's part in the decisions that the cluster makes on top of its log. It acts only through {@link ControlEffects}.
+ *
+ * <p>A driver calls it in the rounds of {@link io.zab.protocol.Peer}: first {@link #tick}, then the inputs, then {@link #endOfInput}. It is confined to that thread, except where noted.
+ */
+public final class Control {
+    /** How soon a record that has not been applied is proposed again. */
+    public static final long REPEAT_NANOS = MountActivation.REPEAT_NANOS;
+
+    private final ControlSettings settings;
+    private final MachineView machine;
+    private final ControlEffects effects;
+    private final Activations activations;
+    private final VoterCandidates candidates;
+    private final UnnamedWrites writes;
+
+    private PeerStatus status;
+    private long now;
+    private int clusterPayloadBytes;
+
+    /** The status under which writes for mount 0 were last allowed. It spares each write the check. */
+    private @Nullable PeerStatus writableAt;
+
+    public Control(ControlSettings settings, MachineView machine, ControlEffects effects, PeerStatus status, long now) {
+        this.settings = settings;
+        this.machine = machine;
+        this.effects = effects;
+        this.status = status;
+        this.now = now;
+        this.activations = new Activations(settings, effects, now);
+        this.candidates = new VoterCandidates(
+                settings.self(),
+                settings.mounts().stream().map(ControlSettings.Mounted::own).toList(),
+                machine);
+        settings.mounts().forEach(mount -> candidates.require(mount.automatic()));
+        this.writes = new UnnamedWrites(
+                settings.self(),
+                machine,
+                settings.listens(),
+                !settings.mounts().isEmpty(),
+                settings.requestedPayloadBytes());
+    }
+
+    // ---- Rounds
+
+    /** Begins a round, with the status that the application sees. In it, a stalled or suspended node is not ready. */
+    public void tick(PeerStatus published, long nowNanos) {
+        status = published;
+        now = nowNanos;
+    }
+
+    /** Proposes the records that are due. The argument is the cluster's payload limit. */
+    public void endOfInput(int payloadBytesMax) {
+        clusterPayloadBytes = payloadBytesMax;
+        if (machine.isIncomplete() && !maySkip(settings.self(), status)) {
+            effects.stopIncomplete();
+        }
+        Announcement kind = status.ready() ? writes.poll(status, now) : null;
+        if (kind != null) {
+            effects.announce(kind);
+        }
+        if (settings.level() > 1 && settings.listens()) {
+            boolean candidate = status.ready() && status.members().observers().contains(settings.self());
+            for (MountVersion own : candidates.poll(candidate, now)) {
+                effects.announce(new Announcement.Runs(own));
+            }
+        }
+        activations.advance(status, now);
+    }
+
+    /** Returns whether the driver may sleep until the next heartbeat. */
+    public boolean isIdle() {
+        return status.ready() && activations.isIdle();
+    }
+
+    // ---- Links
+
+    public void linkDown(PeerId peer) {
+        candidates.forget(peer);
+    }
+
+    // ---- The applied log
+
+    public void announced(PeerId peer, Announcement announcement) {
+        writableAt = null;
+        writes.onAnnouncement(peer, announcement, now);
+        candidates.onAnnouncement(peer, announcement);
+        if (announcement instanceof Announcement.OfMount theirs) {
+            activations.onAnnouncement(peer, theirs);
+        }
+    }
+
+    /** Reports the registration record of a peer's new process, which may run other code. */
+    public void registered(PeerId peer) {
+        writableAt = null;
+        activations.onRegistration(peer);
+        candidates.forget(peer);
+    }
+
+    /** Reports that a snapshot has replaced the state, and the peers that had registered by then. */
+    public void restored(List<PeerId> peers) {
+        writableAt = null;
+        activations.onRestore(peers);
+    }
+
+    public void activated(MountVersion active) {
+        writableAt = null;
+        activations.onActive(active);
+        candidates.require(active);
+    }
+
+    // ---- Versions
+
+    /** Reports that a caller waits for this version. If it needs a request, the node asks the others for a few seconds. */
+    public void needVersion(int mount, int version) {
+        activations.requests.requestIfNeededFor(mount, version);
+    }
+
+    /** Returns 0 if no version is active. */
+    public int activeVersion(int mount) {
+        return activations.automatic.activeVersion(mount);
+    }
+
+    /** Explains why a version is not active. */
+    public String describeMissing(int mount, int version) {
+        return activations.automatic.describeMissing(mount, version);
+    }
+
+    /** Explains why a requested version is not active. Any thread. */
+    public String describeRequest(int mount) {
+        return activations.requests.describeMissing(mount);
+    }
+
+    // ---- Writes for mount 0
+
+    /** Reports a write, and returns whether it may enter the log now. The node may first have to ask the voters. */
+    @SuppressWarnings("ReferenceEquality") // Each published status is checked once.
+    public boolean offerWrite() {
+        if (status != writableAt) {
+            writes.onWrite(status);
+            if (!writes.mustWait(status, now) && writes.refusal(status, clusterPayloadBytes) == null) {
+                writableAt = status;
+            }
+        }
+        return status == writableAt;
+    }
+
+    /** Returns why waiting writes must fail, or null. A node that is not ready may know only what the voters ran earlier. */
+    public @Nullable String writeRefusal() {
+        return !status.ready() || writes.mustWait(status, now) ? null : writes.refusal(status, clusterPayloadBytes);
+    }
+
+    // ---- Voters
+
+    /** Returns whether a node may skip data. One that started empty learns only from the log whether it votes. */
+    public static boolean maySkip(PeerId self, PeerStatus status) {
+        return !status.bootstrapped() || status.members().observers().contains(self);
+    }
+
+    /** Returns why the peer cannot become a voter yet, with the remedy, or null if it can. */
+    public @Nullable String obstacleToVoting(PeerId peer) {
+        return candidates.unreadyReason(peer);
+    }
+}

@@ -1,0 +1,31 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What one process of a node was started with.
+ *
+ * @param listed the ids in its peer list; it listens, and may vote, only if it is among them
+ * @param requestedPayloadBytes the payload limit that it asks for, or 0
+ * @param reconnectNanos how long a running observer may take to connect to this process
+ */
+public record ControlSettings(
+        PeerId self,
+        Set<PeerId> listed,
+        int level,
+        List<Mounted> mounts,
+        int requestedPayloadBytes,
+        long reconnectNanos) {
+    /** The version of a mount that the node runs, and the highest one that becomes active without a request. */
+    public record Mounted(MountVersion own, MountVersion automatic) {
+        public boolean needsRequest() {
+            return automatic.version() < own.version();
+        }
+    }
+
+    boolean listens() {
+        return listed.contains(self);
+    }
+}

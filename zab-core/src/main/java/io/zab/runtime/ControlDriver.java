@@ -1,0 +1,210 @@
+package io.zab.runtime;
+
+import io.zab.MountHost;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Zxid;
+import io.zab.message.PeerEntry;
+import io.zab.message.SnapshotHeader;
+import io.zab.protocol.control.Announcement;
+import io.zab.protocol.control.Control;
+import io.zab.protocol.control.ControlEffects;
+import io.zab.protocol.control.ControlSettings;
+import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.mount.SkippedState;
+import io.zab.runtime.mount.UnnamedMachine;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.status.StatusBoard;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.Permits;
+import io.zab.runtime.support.StopSignal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects {@link Control} to a running node. It passes other threads' inputs through the mailbox, and performs the effects. */
+final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
+    private final ControlSettings settings;
+    private final Control control;
+    private final ActiveMounts active;
+    private final SkippedState skipped;
+    private final UnnamedMachine unnamed;
+    private final int payloadBytesMax;
+    private final Mailbox<Input> mailbox;
+    private final Permits permits;
+    private final StatusBoard board;
+    private final StopSignal stop;
+    private final NodeLog log;
+
+    /** For each mount whose version needs a request, whether one is in the mailbox. The keys never change. */
+    private final Map<Integer, AtomicBoolean> requested = new HashMap<>();
+
+    private volatile Zxid restoredFrom = Zxid.NONE;
+
+    ControlDriver(
+            NodeConfig config,
+            Mailbox<Input> mailbox,
+            Permits permits,
+            StatusBoard board,
+            StopSignal stop,
+            NodeLog log) {
+        this.payloadBytesMax = config.payloadBytesMax();
+        this.mailbox = mailbox;
+        this.permits = permits;
+        this.board = board;
+        this.stop = stop;
+        this.log = log;
+        this.active = new ActiveMounts(board);
+        this.skipped = new SkippedState(() -> Control.maySkip(config.self(), board.peer()), reason -> {
+            board.publishIncomplete(reason);
+            log.info(reason + ". It serves its other mounts, but cannot become a voter or write a backup");
+        });
+        this.unnamed =
+                new UnnamedMachine(config.stateMachine(), config.addresses().containsKey(config.self()), skipped);
+        this.settings = settingsOf(config);
+        settings.mounts().stream()
+                .filter(ControlSettings.Mounted::needsRequest)
+                .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
+        this.control = new Control(settings, unnamed, this, board.peer(), System.nanoTime());
+    }
+
+    private static ControlSettings settingsOf(NodeConfig config) {
+        return new ControlSettings(
+                config.self(),
+                config.addresses().keySet(),
+                config.level(),
+                config.mounts().stream()
+                        .map(mount -> new ControlSettings.Mounted(mount.descriptor(), mount.automatic()))
+                        .toList(),
+                config.payload().requested(),
+                Nanos.of(config.transport()
+                        .reconnectTime()
+                        .plus(config.timeouts().followerTimeout())));
+    }
+
+    /**
+     * Returns the control permits that only this class may take. Each mount has two, for an announcement and an activation, and
+     * three more if it needs a request, a reply and a second activation. The state machine has two. Held proposals keep their
+     * permits, and could otherwise block the records that they wait for.
+     */
+    int reservedPermits() {
+        return 2 * settings.mounts().size() + 3 * requested.size() + 2;
+    }
+
+    Control control() {
+        return control;
+    }
+
+    ActiveMounts active() {
+        return active;
+    }
+
+    UnnamedMachine unnamed() {
+        return unnamed;
+    }
+
+    // ---- Apply thread
+
+    @Override
+    public void onAnnouncement(PeerId from, Announcement announcement) {
+        unnamed.onAnnouncement(from, announcement);
+        mailbox.put(peer -> control.announced(from, announcement));
+    }
+
+    @Override
+    public void onUnreadable(PeerId from) {
+        log.debug("ignored an unreadable announcement of peer {}", from);
+    }
+
+    @Override
+    public void onRegistration(PeerId from) {
+        unnamed.onRegistration(from);
+        mailbox.put(peer -> control.registered(from));
+    }
+
+    @Override
+    public void onRestore(SnapshotHeader header) {
+        // Only the restore of a backup writes a configuration that is its own seal.
+        header.configurations().stream()
+                .filter(entry -> entry.zxid().equals(entry.sealedAt()))
+                .forEach(entry -> restoredFrom = entry.zxid());
+        List<PeerId> registered = header.peers().stream().map(PeerEntry::peer).toList();
+        mailbox.put(peer -> control.restored(registered));
+    }
+
+    void onActive(MountVersion version) {
+        active.publish(version);
+        mailbox.put(peer -> control.activated(version));
+    }
+
+    // ---- Any thread
+
+    void requestVersion(int mount) {
+        AtomicBoolean queued = requested.get(mount);
+        if (queued != null && !queued.getAndSet(true)) {
+            mailbox.put(peer -> {
+                queued.set(false);
+                control.needVersion(mount, Integer.MAX_VALUE);
+            });
+        }
+    }
+
+    String describeRequest(int mount) {
+        String notReady = board.notReadyReason();
+        return notReady == null ? control.describeRequest(mount) : board.nodeLabel() + " is not ready: " + notReady;
+    }
+
+    Zxid restoredFrom() {
+        return restoredFrom;
+    }
+
+    // ---- Effects
+
+    @Override
+    public void announce(Announcement announcement) {
+        propose(announcement.encode(payloadBytesMax), PendingProposal::markAnnouncement);
+    }
+
+    @Override
+    public void activate(MountVersion mount) {
+        propose(mount.encode(), proposal -> proposal.target(MountVersion.ACTIVATION_MOUNT, 0));
+    }
+
+    /** If no permit is free, or the record is lost, it is proposed again a second later. */
+    private void propose(byte[] payload, Consumer<PendingProposal> kind) {
+        Duration deadline = Duration.ofNanos(Control.REPEAT_NANOS);
+        PendingProposal proposal = new PendingProposal(payload, deadline, Nanos.until(deadline));
+        proposal.useLane(MountHost.Lane.URGENT);
+        kind.accept(proposal);
+        if (permits.tryTakeControl(reservedPermits()) && !mailbox.put(proposal)) {
+            permits.releaseControl(1);
+        }
+    }
+
+    @Override
+    public void mountsPending(@Nullable String reason) {
+        active.publishMissing(reason);
+    }
+
+    @Override
+    public void stopIncomplete() {
+        stop.stop(
+                Reason.STATE_MACHINE_FAILED,
+                skipped.describe()
+                        + ". It is a voter, so it stops. Start it with the same state machines as the other nodes",
+                null);
+    }
+
+    @Override
+    public void warn(String text) {
+        log.warn(text, null);
+    }
+}
