@@ -3,18 +3,30 @@ package io.zab.runtime;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.VoterChange;
 import io.zab.Zxid;
+import io.zab.message.Configuration;
 import io.zab.message.PeerEntry;
+import io.zab.message.Recovered;
 import io.zab.message.SnapshotHeader;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.Peer;
+import io.zab.protocol.SettingsCheck;
 import io.zab.protocol.control.Announcement;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.ControlEffects;
 import io.zab.protocol.control.ControlSettings;
+import io.zab.protocol.control.ListHistory;
 import io.zab.protocol.control.MountVersion;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.log.LogThread;
+import io.zab.runtime.log.LogWork;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.resize.EditPolicy;
+import io.zab.runtime.resize.ListFile;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -22,21 +34,29 @@ import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Permits;
 import io.zab.runtime.support.StopSignal;
+import io.zab.storage.Disk;
+import io.zab.transport.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects {@link Control} to a running node. It passes other threads' inputs through the mailbox, and performs the effects. */
 final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
+    /** The parts that exist only once the transport is open, which itself needs {@link Control}. */
+    private record Running(Peer peer, Endpoint endpoint, LogThread logThread) {}
+
     private final ControlSettings settings;
     private final Control control;
     private final ActiveMounts active;
     private final SkippedState skipped;
     private final UnnamedMachine unnamed;
+    private final ListFile listFile;
     private final int payloadBytesMax;
     private final Mailbox<Input> mailbox;
     private final Permits permits;
@@ -48,9 +68,11 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     private final Map<Integer, AtomicBoolean> requested = new HashMap<>();
 
     private volatile Zxid restoredFrom = Zxid.NONE;
+    private @Nullable Running running;
 
     ControlDriver(
             NodeConfig config,
+            Recovered recovered,
             Mailbox<Input> mailbox,
             Permits permits,
             StatusBoard board,
@@ -73,13 +95,28 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
         settings.mounts().stream()
                 .filter(ControlSettings.Mounted::needsRequest)
                 .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
-        this.control = new Control(settings, unnamed, this, board.peer(), System.nanoTime());
+        this.listFile = new ListFile((Disk) config.disk(), log);
+        this.control = new Control(
+                settings, unnamed, openList(listFile, config, recovered), this, board.peer(), System.nanoTime());
+    }
+
+    private static ListHistory openList(ListFile file, NodeConfig config, Recovered recovered) {
+        Configuration sealed = SettingsCheck.lastSealed(recovered.configurations());
+        return file.open(
+                config.identity().edits(),
+                config.addresses().keySet(),
+                sealed == null ? Set.of() : sealed.voters().keySet(),
+                // Only a restore writes a configuration that is its own seal.
+                sealed != null
+                        && recovered.configurations().stream()
+                                .allMatch(entry -> entry.zxid().equals(entry.sealedAt())));
     }
 
     private static ControlSettings settingsOf(NodeConfig config) {
         return new ControlSettings(
                 config.self(),
                 config.addresses().keySet(),
+                config.identity().edits() == EditPolicy.FOLLOW,
                 config.level(),
                 config.mounts().stream()
                         .map(mount -> new ControlSettings.Mounted(mount.descriptor(), mount.automatic()))
@@ -97,6 +134,15 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
      */
     int reservedPermits() {
         return 2 * settings.mounts().size() + 3 * requested.size() + 2;
+    }
+
+    /** Call this before the node's threads start. */
+    void attach(Peer peer, Endpoint endpoint, LogThread logThread) {
+        running = new Running(peer, endpoint, logThread);
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running);
     }
 
     Control control() {
@@ -204,7 +250,42 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     @Override
+    public boolean send(PeerId to, long link, Note note) {
+        return running().endpoint.sendNote(to, link, note.encode());
+    }
+
+    @Override
+    public void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
+        running().peer.change(new LocalChange(change, deadlineNanos, control, board.peerErrors(), answer));
+    }
+
+    @Override
+    public void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
+        mailbox.put(peer -> control.change(peer.status(), change, deadlineNanos, answer));
+    }
+
+    @Override
+    public void payloadRequested(PeerId from, long link, int bytes) {
+        running().peer.payloadLimit().onRequest(from, link, bytes);
+    }
+
+    @Override
+    public void storeList(ListHistory.Stored list) {
+        running().logThread.enqueue(List.of(new LogWork.WriteFile(() -> listFile.store(list))));
+    }
+
+    @Override
+    public void info(String text) {
+        log.info(text);
+    }
+
+    @Override
     public void warn(String text) {
         log.warn(text, null);
+    }
+
+    @Override
+    public void warnRateLimited(String kind, String text) {
+        log.warnRateLimited(kind, text);
     }
 }

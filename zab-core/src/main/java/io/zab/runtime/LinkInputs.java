@@ -8,6 +8,7 @@ import io.zab.message.Message;
 import io.zab.protocol.ForeignNode;
 import io.zab.protocol.Peer;
 import io.zab.protocol.control.Control;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.compare.StateTransfer;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.status.PeerErrors;
@@ -18,6 +19,7 @@ import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +34,6 @@ final class LinkInputs implements LinkListener {
     private final Control control;
     private final ObserverIdCheck id;
     private final ClusterIdWatch clusterIdWatch;
-    private final ChangeRelay relay;
     private final StateTransfer transfer;
     private final PayloadLimitWatch payloadLimit;
     private final NodeLog log;
@@ -47,14 +48,12 @@ final class LinkInputs implements LinkListener {
             Control control,
             ObserverIdCheck id,
             ClusterIdWatch clusterIdWatch,
-            ChangeRelay relay,
             StateTransfer transfer,
             PayloadLimitWatch payloadLimit,
             NodeLog log) {
         this.control = control;
         this.id = id;
         this.clusterIdWatch = clusterIdWatch;
-        this.relay = relay;
         this.transfer = transfer;
         this.payloadLimit = payloadLimit;
         this.mountEvents = mountEvents;
@@ -76,15 +75,14 @@ final class LinkInputs implements LinkListener {
         }
         payloadLimit.onLinkedHello(hello);
         id.onLinkUp();
-        transfer.onLinkUp(hello.peer(), link);
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
         rounds.deliver(peer -> {
             clusterIdWatch.onLinkUp(link, hello);
-            relay.onLinkUp(hello, link);
             peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters());
-            payloadLimit.onLinkUp(peer, link, hello);
+            payloadLimit.onLinkUp(peer, hello);
+            control.linkUp(hello.peer(), link, hello.voters());
         });
     }
 
@@ -103,12 +101,17 @@ final class LinkInputs implements LinkListener {
     }
 
     @Override
-    public void note(PeerId from, long link, byte[] note) {
-        transfer.onNote(from, note);
-        rounds.deliver(peer -> {
-            relay.onNote(peer, from, link, note);
-            payloadLimit.onNote(peer, from, link, note);
-        });
+    public void note(PeerId from, long link, byte[] bytes) {
+        try {
+            Note note = Note.decode(bytes);
+            if (note instanceof Note.Transfer step) {
+                transfer.onNote(from, step);
+            } else if (note != null) {
+                rounds.deliver(peer -> control.note(from, link, note));
+            }
+        } catch (IOException e) {
+            log.debug("ignored an unreadable note of peer {}", from);
+        }
     }
 
     @Override
@@ -124,7 +127,6 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkDown(PeerId from, long link, LinkLoss loss, String detail) {
-        transfer.onLinkDown(from, link);
         if (dialOnly.remove(from)) {
             // It may never return, and it has no port at which its end could be detected.
             peerErrors.forget(from);
@@ -152,8 +154,6 @@ final class LinkInputs implements LinkListener {
         public void deliverTo(Peer peer) {
             control.linkDown(from);
             clusterIdWatch.onLinkDown(from);
-            relay.onLinkDown(from);
-            payloadLimit.onLinkDown(from);
             peer.linkDown(from, link, reason);
         }
     }

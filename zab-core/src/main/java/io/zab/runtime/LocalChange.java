@@ -4,6 +4,8 @@ import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
+import io.zab.protocol.control.Control;
+import io.zab.runtime.status.PeerErrors;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answer receives the outcome on the protocol thread
  */
-record LocalChange(VoterChange change, long deadlineNanos, ChangeObstacles obstacles, Consumer<ChangeOutcome> answer)
+record LocalChange(
+        VoterChange change, long deadlineNanos, Control control, PeerErrors errors, Consumer<ChangeOutcome> answer)
         implements ChangeRequest {
     @Override
     public SortedSet<PeerId> added() {
@@ -32,16 +35,16 @@ record LocalChange(VoterChange change, long deadlineNanos, ChangeObstacles obsta
 
     @Override
     public @Nullable String unreadyReason(PeerId added) {
-        return obstacles.control().obstacleToVoting(added);
+        return control.obstacleToVoting(added);
     }
 
     @Override
     public @Nullable String refusal(PeerId peer) {
-        return obstacles.errors().recentRefusal(peer);
+        return errors.recentRefusal(peer);
     }
 
     @Override
     public @Nullable String lastError(PeerId peer) {
-        return obstacles.errors().likelyCause(peer);
+        return errors.likelyCause(peer);
     }
 }

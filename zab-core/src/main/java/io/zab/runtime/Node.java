@@ -20,7 +20,6 @@ import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.request.RequestExceptions;
-import io.zab.runtime.resize.Resizer;
 import io.zab.runtime.status.DiskMeasurement;
 import io.zab.runtime.status.HealthChecks;
 import io.zab.runtime.status.StatusBoard;
@@ -68,7 +67,6 @@ final class Node implements ZabNode, DriverControl {
     private final RequestExceptions exceptions;
     private final NodeThreads threads;
     private final Store store;
-    private final Resizer resizer;
     private final Duration timeout;
     private final PayloadLimitWatch payloadLimit;
     private final boolean hasStateMachine;
@@ -94,7 +92,6 @@ final class Node implements ZabNode, DriverControl {
             RequestExceptions exceptions,
             NodeThreads threads,
             Store store,
-            Resizer resizer,
             ControlDriver driver,
             MountGate mounts,
             MountEvents mountEvents,
@@ -118,7 +115,6 @@ final class Node implements ZabNode, DriverControl {
         this.exceptions = exceptions;
         this.threads = threads;
         this.store = store;
-        this.resizer = resizer;
         this.timeout = config.proposeTimeout();
         this.payloadLimit = payloadLimit;
     }
@@ -279,7 +275,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Nullable
     String peerListProblem() {
-        String problem = resizer.problem();
+        String problem = driver.control().listProblem();
         return problem == null ? null : board.nameSettings(problem);
     }
 

@@ -10,7 +10,6 @@ import io.zab.VoterMismatchException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.message.BootId;
-import io.zab.message.Configuration;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.FormationId;
 import io.zab.message.Opening;
@@ -48,7 +47,6 @@ import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.RequestExceptions;
-import io.zab.runtime.resize.Resizer;
 import io.zab.runtime.status.DiskStallMonitor;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
@@ -67,7 +65,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -99,10 +96,8 @@ public final class NodeStarter {
     private final MountGate mounts;
     private final MountEvents mountEvents;
     private final ClusterIdWatch clusterIdWatch;
-    private final Resizer resizer;
-    private final ChangeRelay relay;
     private final PayloadLimitWatch payloadLimit;
-    private final StateTransfer transfer = new StateTransfer();
+    private final StateTransfer transfer;
     private final OpenReads reads = new OpenReads();
 
     private NodeStarter(NodeConfig given, Store store, UnaryOperator<String> settingNames) {
@@ -126,26 +121,14 @@ public final class NodeStarter {
                 settingNames);
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         this.rounds = new RoundRunner(mailbox, stop);
-        this.driver = new ControlDriver(config, mailbox, permits, board, stop, log);
+        this.driver = new ControlDriver(config, recovered, mailbox, permits, board, stop, log);
         int controlPermits = MountHost.CONTROL_PERMITS + driver.reservedPermits();
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, driver.control(), permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), stop, log);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
-        Configuration sealed = SettingsCheck.lastSealed(recovered.configurations());
-        this.resizer = new Resizer(
-                config.identity().edits(),
-                config.self(),
-                config.addresses().keySet(),
-                sealed == null ? Set.of() : sealed.voters().keySet(),
-                // Only a restore writes a configuration that is its own seal.
-                sealed != null
-                        && recovered.configurations().stream()
-                                .allMatch(entry -> entry.zxid().equals(entry.sealedAt())),
-                (Disk) config.disk(),
-                log);
-        this.relay = new ChangeRelay(new ChangeObstacles(driver.control(), board.peerErrors()), resizer, log);
+        this.transfer = new StateTransfer(driver.control()::sendTransfer);
     }
 
     /**
@@ -217,7 +200,6 @@ public final class NodeStarter {
                                 driver.control(),
                                 id,
                                 clusterIdWatch,
-                                relay,
                                 transfer,
                                 payloadLimit,
                                 log),
@@ -279,10 +261,8 @@ public final class NodeStarter {
         ReplicaChecks replicas = replicaChecks(context, applier, space);
         CheckRequests checks = new CheckRequests(context, replicas, callbacks);
         applyThread.attach(replicas);
-        transfer.attach(endpoint);
         LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
-        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, relay);
-        relay.attach(endpoint);
+        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, driver.control());
         NodeEffects effects = new NodeEffects(
                 endpoint,
                 logThread,
@@ -299,7 +279,8 @@ public final class NodeStarter {
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
-        payloadLimit.attach(endpoint, peer);
+        payloadLimit.configure(peer);
+        driver.attach(peer, endpoint, logThread);
         board.publish(peer.status().starting(), System.nanoTime());
         Runnable closeOthers = () -> {
             permits.close();
@@ -327,7 +308,6 @@ public final class NodeStarter {
                 exceptions,
                 threads,
                 store,
-                resizer,
                 driver,
                 mounts,
                 mountEvents,
@@ -383,7 +363,7 @@ public final class NodeStarter {
                 progress, timings.applyStall(), heartbeat, warning -> log.warnRateLimited("apply stall", warning));
         MembershipLog membership = new MembershipLog(config, endpoint, log);
         Consumer<PeerStatus> onStatus = next -> {
-            relay.resize(next, mailbox);
+            driver.control().afterRound(next);
             checks.advance(next, System.nanoTime());
             membership.update(board.peer(), next);
             clusterIdWatch.update(peer, next, endpoint);

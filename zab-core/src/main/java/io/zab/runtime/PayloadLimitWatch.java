@@ -7,21 +7,15 @@ import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Permits;
-import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Exchanges the requests for {@link PayloadLimit} as notes, and publishes the cluster's limit to the other threads. */
+/** Publishes the cluster's {@link PayloadLimit} to the other threads, and estimates it until the log has one. */
 final class PayloadLimitWatch {
-    /** The first byte of a request. {@link ChangeNotes} ignores this kind. */
-    private static final byte NOTE_KIND = 16;
 
-    private static final int NOTE_BYTES = 1 + Integer.BYTES;
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeConfig config;
@@ -43,8 +37,6 @@ final class PayloadLimitWatch {
     private volatile boolean caughtUp;
 
     // Confined to the protocol thread.
-    private final Map<PeerId, Long> links = new HashMap<>();
-    private @Nullable Endpoint endpoint;
     private @Nullable String loggedObstacle;
     private int logged;
     private long repeatedNanos = System.nanoTime();
@@ -59,8 +51,7 @@ final class PayloadLimitWatch {
     }
 
     /** Call this before the protocol thread starts. */
-    void attach(Endpoint opened, Peer peer) {
-        endpoint = opened;
+    void configure(Peer peer) {
         peer.payloadLimit().admitUpTo(config.payload().ownMax());
         peer.payloadLimit().request(config.payload().requested());
     }
@@ -119,21 +110,9 @@ final class PayloadLimitWatch {
 
     // ---- Protocol thread
 
-    void onLinkUp(Peer peer, long link, Hello theirs) {
-        links.put(theirs.peer(), link);
+    void onLinkUp(Peer peer, Hello theirs) {
         if (theirs.opening().boot().equals(fixed.get(theirs.peer()))) {
             peer.payloadLimit().onFixed(theirs.peer(), theirs.payloadBytesMax());
-        }
-        sendRequest(theirs.peer());
-    }
-
-    void onLinkDown(PeerId peer) {
-        links.remove(peer);
-    }
-
-    void onNote(Peer peer, PeerId from, long link, byte[] note) {
-        if (note.length >= NOTE_BYTES && note[0] == NOTE_KIND) {
-            peer.payloadLimit().onRequest(from, link, ByteBuffer.wrap(note).getInt(1));
         }
     }
 
@@ -148,12 +127,10 @@ final class PayloadLimitWatch {
             logLimit(limit);
             logged = limit;
         }
-        PeerId leader = status.leader();
-        if (leader == null || !status.ready() || now - repeatedNanos < REPEAT_NANOS) {
+        if (status.leader() == null || !status.ready() || now - repeatedNanos < REPEAT_NANOS) {
             return;
         }
         repeatedNanos = now;
-        sendRequest(leader); // A note may be lost.
         String obstacle =
                 config.payload().requested() > limit ? peer.payloadLimit().obstacle() : null;
         if (obstacle != null && !obstacle.equals(loggedObstacle)) {
@@ -177,17 +154,6 @@ final class PayloadLimitWatch {
             config.memory()
                     .withPayload(limit)
                     .warnIfExceeded(log, Runtime.getRuntime().maxMemory());
-        }
-    }
-
-    private void sendRequest(PeerId to) {
-        Long link = links.get(to);
-        if (endpoint != null && link != null) {
-            int bytes = config.payload().requested();
-            endpoint.sendNote(
-                    to,
-                    link,
-                    ByteBuffer.allocate(NOTE_BYTES).put(NOTE_KIND).putInt(bytes).array());
         }
     }
 }

@@ -26,7 +26,7 @@ final class PendingChange implements Input {
     @Override
     public void deliverTo(Peer peer) {
         delivered = true;
-        changes.relay().submit(peer, change, deadlineNanos, outcome -> changes.complete(this, outcome));
+        changes.control().change(peer.status(), change, deadlineNanos, outcome -> changes.complete(this, outcome));
     }
 
     boolean wasDelivered() {

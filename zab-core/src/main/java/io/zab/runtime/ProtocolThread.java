@@ -90,17 +90,16 @@ final class ProtocolThread implements Runnable {
         }
         control.endOfInput(peer.payloadLimit().current());
         mounts.advance(peer, effects, now);
-        effects.changes().relay().advance(peer, now);
+        if (control.hasRelayedChanges()) {
+            control.answerChanges(peer.status().members());
+        }
         status.measureApplyStall(now);
         peer.endOfInput();
         effects.flush();
         if (peer.hasLeft()) {
             stop.close();
         }
-        boolean idle = peer.idleNanos() > 0
-                && mounts.isIdle()
-                && control.isIdle()
-                && effects.changes().relay().isIdle();
+        boolean idle = peer.idleNanos() > 0 && mounts.isIdle() && control.isIdle();
         status.afterRound(idle || inputs.isEmpty(), now);
         rounds.runAgainBy(now + (idle ? peer.idleNanos() : roundNanos));
         return peer.isWaitingForApply() || mounts.isDelaying();

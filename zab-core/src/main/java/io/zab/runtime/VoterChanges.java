@@ -10,6 +10,7 @@ import io.zab.VoterChange;
 import io.zab.ZabException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.control.Control;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.StatusBoard;
@@ -40,14 +41,14 @@ final class VoterChanges {
     private final StatusBoard board;
     private final Callbacks callbacks;
     private final StopSignal stop;
-    private final ChangeRelay relay;
+    private final Control control;
 
-    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop, ChangeRelay relay) {
+    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop, Control control) {
         this.mailbox = mailbox;
         this.board = board;
         this.callbacks = callbacks;
         this.stop = stop;
-        this.relay = relay;
+        this.control = control;
     }
 
     /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
@@ -70,8 +71,8 @@ final class VoterChanges {
         return request.future();
     }
 
-    ChangeRelay relay() {
-        return relay;
+    Control control() {
+        return control;
     }
 
     /** Registers a request, so that it is answered even if the node stops. */

@@ -1,8 +1,13 @@
 package io.zab.protocol.control;
 
 import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +25,34 @@ public final class Control {
     private final Activations activations;
     private final VoterCandidates candidates;
     private final UnnamedWrites writes;
+    private final NoteLinks links;
+    private final ChangeRelay relay;
+    private final Resizer resizer;
 
     private PeerStatus status;
     private long now;
+    private long payloadRequestedAt;
     private int clusterPayloadBytes;
 
     /** The status under which writes for mount 0 were last allowed. It spares each write the check. */
     private @Nullable PeerStatus writableAt;
 
-    public Control(ControlSettings settings, MachineView machine, ControlEffects effects, PeerStatus status, long now) {
+    public Control(
+            ControlSettings settings,
+            MachineView machine,
+            ListHistory list,
+            ControlEffects effects,
+            PeerStatus status,
+            long now) {
         this.settings = settings;
         this.machine = machine;
         this.effects = effects;
         this.status = status;
         this.now = now;
+        this.payloadRequestedAt = now;
+        this.links = new NoteLinks(effects);
+        this.relay = new ChangeRelay(links, effects);
+        this.resizer = new Resizer(settings, list, links, effects);
         this.activations = new Activations(settings, effects, now);
         this.candidates = new VoterCandidates(
                 settings.self(),
@@ -75,15 +94,54 @@ public final class Control {
         activations.advance(status, now);
     }
 
+    /** Reports the peer's status after a round, in which a suspended node can be ready. A busy driver may skip some rounds. */
+    public void afterRound(PeerStatus next) {
+        resizer.update(next.members(), next.ready(), now);
+        PeerId leader = next.leader();
+        if (leader != null && next.ready() && now - payloadRequestedAt >= REPEAT_NANOS) {
+            payloadRequestedAt = now;
+            requestPayloadLimit(leader); // A note may be lost.
+        }
+    }
+
     /** Returns whether the driver may sleep until the next heartbeat. */
     public boolean isIdle() {
-        return status.ready() && activations.isIdle();
+        return status.ready() && activations.isIdle() && relay.isIdle();
     }
 
     // ---- Links
 
+    /** Reports a new link, and the peer list of the process at its other end. */
+    public void linkUp(PeerId peer, long link, Set<PeerId> listed) {
+        links.add(peer, link, listed);
+        requestPayloadLimit(peer);
+    }
+
     public void linkDown(PeerId peer) {
+        links.remove(peer);
         candidates.forget(peer);
+        relay.onLinkDown(peer);
+    }
+
+    public void note(PeerId from, long link, Note note) {
+        if (note instanceof Note.Change request) {
+            relay.onRequest(from, link, request, now);
+        } else if (note instanceof Note.Changed reply) {
+            relay.onReply(from, reply, now);
+        } else if (note instanceof Note.ListEdit edit) {
+            resizer.onNote(from, link, edit);
+        } else if (note instanceof Note.PayloadRequest request) {
+            effects.payloadRequested(from, link, request.bytes());
+        }
+    }
+
+    /** Sends a step of a transfer, and returns false if the peer has no link that carries notes. Any thread. */
+    public boolean sendTransfer(PeerId to, Note.Transfer step) {
+        return links.send(to, step);
+    }
+
+    private void requestPayloadLimit(PeerId to) {
+        links.send(to, new Note.PayloadRequest(settings.requestedPayloadBytes()));
     }
 
     // ---- The applied log
@@ -158,6 +216,26 @@ public final class Control {
     }
 
     // ---- Voters
+
+    /** Runs a voter change at the leader that the peer's current status names, or else at this node. */
+    public void change(PeerStatus current, VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
+        relay.submit(current, change, deadlineNanos, answer, now);
+    }
+
+    /** Returns whether the driver must call {@link #answerChanges} in each round. */
+    public boolean hasRelayedChanges() {
+        return !relay.isIdle();
+    }
+
+    /** Answers the relayed changes that have expired, or that the peer's current members show as complete. */
+    public void answerChanges(PeerMembers current) {
+        relay.advance(current, now);
+    }
+
+    /** Returns why the peer list makes this node fail its readiness check, with the remedy, or null. Any thread. */
+    public @Nullable String listProblem() {
+        return resizer.problem();
+    }
 
     /** Returns whether a node may skip data. One that started empty learns only from the log whether it votes. */
     public static boolean maySkip(PeerId self, PeerStatus status) {

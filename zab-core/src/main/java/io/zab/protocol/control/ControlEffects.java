@@ -1,5 +1,9 @@
 package io.zab.protocol.control;
 
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeOutcome;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link Control} asks of its driver. No effect may block. */
@@ -16,5 +20,25 @@ public interface ControlEffects {
     /** Stops this node, which is a voter and has skipped data. */
     void stopIncomplete();
 
+    /** Returns false if the link is down or carries no notes. */
+    boolean send(PeerId to, long link, Note note);
+
+    /** Passes a voter change to this node's peer, which may answer at once. */
+    void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
+
+    /** Calls {@link Control#change} in the next round. */
+    void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
+
+    /** Passes another node's request to this node's {@link io.zab.protocol.PayloadLimit}. */
+    void payloadRequested(PeerId from, long link, int bytes);
+
+    /** Stores the peer list's history before any later log record, so that a restart cannot reopen a finished edit. */
+    void storeList(ListHistory.Stored list);
+
+    void info(String text);
+
     void warn(String text);
+
+    /** Logs a warning, unless one of the same kind was logged recently. */
+    void warnRateLimited(String kind, String text);
 }

@@ -8,12 +8,14 @@ import java.util.Set;
  * What one process of a node was started with.
  *
  * @param listed the ids in its peer list; it listens, and may vote, only if it is among them
+ * @param followsList whether an edit of the list changes the voters
  * @param requestedPayloadBytes the payload limit that it asks for, or 0
  * @param reconnectNanos how long a running observer may take to connect to this process
  */
 public record ControlSettings(
         PeerId self,
         Set<PeerId> listed,
+        boolean followsList,
         int level,
         List<Mounted> mounts,
         int requestedPayloadBytes,

@@ -2,61 +2,41 @@ package io.zab.runtime.compare;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.protocol.control.Note;
+import io.zab.protocol.control.Note.Transfer.Step;
 import io.zab.storage.ViewOutput;
-import io.zab.transport.Endpoint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a state between two nodes in notes. The receiver asks for one chunk at a time, and repeats the request because
  * the sender may start later. A lost chunk fails the transfer. A node takes part in one transfer at a time.
- *
- * <pre>
- *   byte kind    long position    int index    bytes
- * </pre>
  */
 public final class StateTransfer {
-    private static final byte PULL = 48;
-    private static final byte CHUNK = 49;
-    private static final byte END = 50;
-    private static final byte FAILED = 51;
-    private static final int HEAD_BYTES = 13;
+
     private static final int CHUNK_BYTES = 32 << 10;
     private static final long REPEAT_MILLIS = 200;
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Note(PeerId from, byte kind, long position, int index, ByteBuffer bytes) {}
+    private record Received(PeerId from, Note.Transfer note) {}
 
-    private final Map<PeerId, Long> links = new ConcurrentHashMap<>();
-    private final BlockingQueue<Note> inbox = new ArrayBlockingQueue<>(16);
-    private volatile @Nullable Endpoint endpoint;
+    private final BlockingQueue<Received> inbox = new ArrayBlockingQueue<>(16);
+    private final BiPredicate<PeerId, Note.Transfer> sender;
 
-    public void attach(Endpoint opened) {
-        endpoint = opened;
+    /** The sender returns false if the peer has no link that carries notes. */
+    public StateTransfer(BiPredicate<PeerId, Note.Transfer> sender) {
+        this.sender = sender;
     }
 
-    public void onLinkUp(PeerId peer, long link) {
-        links.put(peer, link);
-    }
-
-    public void onLinkDown(PeerId peer, long link) {
-        links.remove(peer, link);
-    }
-
-    public void onNote(PeerId from, byte[] note) {
-        if (note.length >= HEAD_BYTES && note[0] >= PULL && note[0] <= FAILED) {
-            ByteBuffer in = ByteBuffer.wrap(note);
-            var unused = inbox.offer(new Note(from, in.get(), in.getLong(), in.getInt(), in));
-        }
+    public void onNote(PeerId from, Note.Transfer note) {
+        var unused = inbox.offer(new Received(from, note));
     }
 
     /** One end of a transfer. The sender writes to it, and the receiver calls {@link #next}. */
@@ -74,14 +54,14 @@ public final class StateTransfer {
 
         /** Returns the next chunk, or null once the sender has confirmed that the state is complete. */
         byte @Nullable [] next() throws IOException {
-            Note note = await(true);
+            Note.Transfer note = await(true);
             index++;
-            byte[] bytes = new byte[note.bytes.remaining()];
-            note.bytes.get(bytes);
-            if (note.kind == FAILED) {
+            byte[] bytes = new byte[note.bytes().remaining()];
+            note.bytes().get(bytes);
+            if (note.step() == Step.FAILED) {
                 throw new IOException("node " + peer + " sent no state: " + new String(bytes, StandardCharsets.UTF_8));
             }
-            return note.kind == END ? null : bytes;
+            return note.step() == Step.END ? null : bytes;
         }
 
         @Override
@@ -92,55 +72,52 @@ public final class StateTransfer {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             for (int left = length; left > 0; left -= CHUNK_BYTES) {
-                reply(CHUNK, ByteBuffer.wrap(bytes, offset + length - left, Math.min(left, CHUNK_BYTES)));
+                reply(Step.CHUNK, ByteBuffer.wrap(bytes, offset + length - left, Math.min(left, CHUNK_BYTES)));
             }
         }
 
         void finish() throws IOException {
-            reply(END, ByteBuffer.allocate(0));
+            reply(Step.END, ByteBuffer.allocate(0));
         }
 
         /** Does not wait for a request, so the apply thread may call it. */
         void abort(String reason) {
-            send(FAILED, StandardCharsets.UTF_8.encode(reason.substring(0, Math.min(reason.length(), 1000))));
+            send(Step.FAILED, StandardCharsets.UTF_8.encode(reason.substring(0, Math.min(reason.length(), 1000))));
         }
 
-        private void reply(byte kind, ByteBuffer bytes) throws IOException {
+        private void reply(Step step, ByteBuffer bytes) throws IOException {
             await(false);
-            send(kind, bytes);
+            send(step, bytes);
             index++;
         }
 
-        private Note await(boolean receiving) throws IOException {
+        private Note.Transfer await(boolean receiving) throws IOException {
             long silentAt = System.nanoTime() + SILENCE_NANOS;
-            Note note = null;
+            Received next = null;
             while (System.nanoTime() - silentAt < 0) {
                 cancel.run();
-                if (receiving && note == null && !send(PULL, ByteBuffer.allocate(0))) {
+                if (receiving && next == null && !send(Step.PULL, ByteBuffer.allocate(0))) {
                     throw new IOException("it has no link to node " + peer + " that carries notes");
                 }
                 try {
-                    note = inbox.poll(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
+                    next = inbox.poll(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new IOException("the thread was interrupted", e);
                 }
-                if (note != null
-                        && note.from.equals(peer)
-                        && note.position == position
-                        && note.index == index
-                        && receiving == (note.kind != PULL)) {
-                    return note;
+                if (next != null
+                        && next.from.equals(peer)
+                        && next.note.position() == position
+                        && next.note.index() == index
+                        && receiving == (next.note.step() != Step.PULL)) {
+                    return next.note;
                 }
             }
             throw new IOException("node " + peer + " has stopped replying");
         }
 
-        private boolean send(byte kind, ByteBuffer bytes) {
-            ByteBuffer note = ByteBuffer.allocate(HEAD_BYTES + bytes.remaining());
-            note.put(kind).putLong(position).putInt(index).put(bytes);
-            Long link = links.get(peer);
-            return link != null && Objects.requireNonNull(endpoint).sendNote(peer, link, note.array());
+        private boolean send(Step step, ByteBuffer bytes) {
+            return sender.test(peer, new Note.Transfer(step, position, index, bytes));
         }
     }
 }

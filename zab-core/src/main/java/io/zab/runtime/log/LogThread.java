@@ -141,6 +141,8 @@ public final class LogThread implements Runnable {
                     // Answer before the sync: the data that is read need not be durable on this node.
                     ReadResult result = store.read(read.op());
                     protocol.deliver(peer -> peer.read(read.id(), result));
+                } else if (next instanceof LogWork.WriteFile file) {
+                    file.write().run();
                 }
             }
         }

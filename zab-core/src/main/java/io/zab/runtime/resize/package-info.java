@@ -1,7 +1,4 @@
-/**
- * Compares an edited peer list with the voters, and makes the voter change or reports the difference. It uses the
- * ordinary request, so the protocol's guards decide whether a change is safe.
- */
+/** Remembers the peer list across restarts. {@code io.zab.protocol.control} decides what follows from an edit. */
 @NullMarked
 package io.zab.runtime.resize;
 

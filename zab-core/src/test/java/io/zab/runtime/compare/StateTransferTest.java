@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.message.Message;
-import io.zab.transport.Endpoint;
+import io.zab.protocol.control.Note;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -17,29 +16,11 @@ class StateTransferTest {
     private static final PeerId OTHER = PeerId.of(2);
 
     private final List<String> sent = new ArrayList<>();
-    private final StateTransfer transfer = new StateTransfer();
-
-    StateTransferTest() {
-        transfer.onLinkUp(OTHER, 1);
-        transfer.attach(new Endpoint() {
-            @Override
-            public boolean sendNote(PeerId to, long link, byte[] note) {
-                return sent.add(HexFormat.of().formatHex(note));
-            }
-
-            @Override
-            public void send(PeerId to, long link, Message message) {}
-
-            @Override
-            public void disconnect(PeerId peer, long link, String reason) {}
-
-            @Override
-            public void close() {}
-        });
-    }
+    private final StateTransfer transfer =
+            new StateTransfer((to, note) -> sent.add(HexFormat.of().formatHex(note.encode())));
 
     private void receive(String hex) throws IOException {
-        transfer.onNote(OTHER, HexFormat.of().parseHex(hex));
+        transfer.onNote(OTHER, (Note.Transfer) Note.decode(HexFormat.of().parseHex(hex)));
     }
 
     @Test

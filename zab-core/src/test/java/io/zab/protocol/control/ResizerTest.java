@@ -1,4 +1,4 @@
-package io.zab.runtime.resize;
+package io.zab.protocol.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,8 @@ import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.PeerMembers;
+import io.zab.runtime.resize.EditPolicy;
+import io.zab.runtime.resize.ListFile;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
@@ -21,17 +23,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Drives node 1 of a cluster through restarts. */
-class ResizerTest implements Resizer.Cluster {
+class ResizerTest extends IgnoredEffects {
     private static final SortedSet<PeerId> THREE = ids(1, 2, 3);
     private static final SortedSet<PeerId> FIVE = ids(1, 2, 3, 4, 5);
     private static final ChangeOutcome REFUSED =
             new ChangeOutcome.NotApplied("the remedy", ChangeOutcome.Redirect.NONE);
 
     private final Disk disk = new InMemoryDisk();
+    private final ListFile file = new ListFile(disk, new NodeLog("test", PeerId.of(1)));
     private final List<VoterChange> requests = new ArrayList<>();
     private final List<byte[]> notes = new ArrayList<>();
     private Consumer<ChangeOutcome> answer;
     private EditPolicy policy = EditPolicy.FOLLOW;
+    private NoteLinks links;
     private Resizer resizer;
     private long now;
 
@@ -40,7 +44,7 @@ class ResizerTest implements Resizer.Cluster {
         editFiveToThree();
         link(3, FIVE, false);
         run(FIVE, 20);
-        resizer.onLinkDown(PeerId.of(3));
+        links.remove(PeerId.of(3));
         run(FIVE, 20);
         assertThat(requests).isEmpty();
         assertThat(resizer.problem()).isNull();
@@ -63,7 +67,7 @@ class ResizerTest implements Resizer.Cluster {
     void editOfAMinorityChangesNothingAndFailsReadiness() {
         editFiveToThree();
         link(3, THREE, false);
-        resizer.onNote(PeerId.of(2), 2, Resizer.SETTLED);
+        resizer.onNote(PeerId.of(2), 2, new Note.ListEdit(false));
         run(FIVE, 20);
         assertThat(requests).isEmpty();
         assertThat(resizer.problem()).contains("Request the voter change yourself");
@@ -144,9 +148,9 @@ class ResizerTest implements Resizer.Cluster {
         start(FIVE, ids());
         start(ids(1, 2), FIVE);
         PeerMembers members = new PeerMembers(FIVE, ids(), ids(), 2);
-        resizer.update(members, false, 0, this);
+        resizer.update(members, false, 0);
         assertThat(resizer.problem()).isNull();
-        resizer.update(members, false, 60_000_000_000L, this);
+        resizer.update(members, false, 60_000_000_000L);
         assertThat(resizer.problem()).contains("no majority without [3, 4, 5]");
         assertThat(requests).isEmpty();
     }
@@ -172,21 +176,26 @@ class ResizerTest implements Resizer.Cluster {
 
     /** The other listed nodes connect with the same list, and report an edit. */
     private void start(SortedSet<PeerId> listed, SortedSet<PeerId> voters) {
-        resizer = new Resizer(policy, PeerId.of(1), listed, voters, false, disk, new NodeLog("test", PeerId.of(1)));
+        links = new NoteLinks(this);
+        resizer = new Resizer(
+                new ControlSettings(PeerId.of(1), listed, policy == EditPolicy.FOLLOW, 2, List.of(), 0, 0),
+                file.open(policy, listed, voters, false),
+                links,
+                this);
         listed.stream().skip(1).forEach(peer -> link(peer.value(), listed, true));
     }
 
     private void link(int id, SortedSet<PeerId> listed, boolean edited) {
-        resizer.onLinkUp(PeerId.of(id), id, listed);
+        links.add(PeerId.of(id), id, listed);
         if (edited) {
-            resizer.onNote(PeerId.of(id), id, Resizer.EDITED);
+            resizer.onNote(PeerId.of(id), id, new Note.ListEdit(true));
         }
     }
 
     private void run(SortedSet<PeerId> voters, int seconds) {
         for (int i = 0; i < seconds; i++) {
             now += 1_000_000_000L;
-            resizer.update(new PeerMembers(voters, ids(), ids(), 2), true, now, this);
+            resizer.update(new PeerMembers(voters, ids(), ids(), 2), true, now);
         }
     }
 
@@ -195,12 +204,17 @@ class ResizerTest implements Resizer.Cluster {
     }
 
     @Override
-    public void sendNote(PeerId to, long link, byte[] note) {
-        notes.add(note);
+    public boolean send(PeerId to, long link, Note note) {
+        return notes.add(note.encode());
     }
 
     @Override
-    public void change(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
+    public void storeList(ListHistory.Stored list) {
+        file.store(list);
+    }
+
+    @Override
+    public void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
         requests.add(change);
         this.answer = answer;
     }

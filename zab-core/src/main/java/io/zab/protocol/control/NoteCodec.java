@@ -1,4 +1,4 @@
-package io.zab.runtime;
+package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.VoterChange;
@@ -11,18 +11,26 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The notes in which a follower passes a voter change to the leader, and the leader replies. */
-final class ChangeNotes {
+/** The bytes of each {@link Note}. The first byte is its kind. */
+final class NoteCodec {
     private static final int REQUEST = 1;
     private static final int APPLIED = 2;
     private static final int NOT_APPLIED = 3;
     private static final int UNKNOWN = 4;
+    private static final int PAYLOAD_REQUEST = 16;
+    private static final int LIST_EDIT = 32;
+
+    /** The kind of a transfer's first step. The other steps follow. */
+    private static final int TRANSFER = 48;
+
+    private static final List<Note.Transfer.Step> STEPS = List.of(Note.Transfer.Step.values());
 
     /** Keeps a note far below the transports' limit. */
     static final int IDS_MAX = 1_000;
@@ -32,25 +40,31 @@ final class ChangeNotes {
     /** The index is the code in a note. */
     private static final List<Redirect> REDIRECTS = List.of(Redirect.NONE, Redirect.LEADER, Redirect.NEXT_LEADER);
 
-    sealed interface Note {}
-
-    record Request(long id, VoterChange change, long timeoutNanos) implements Note {}
-
-    record Reply(long id, ChangeOutcome outcome) implements Note {}
-
-    private ChangeNotes() {}
+    private NoteCodec() {}
 
     static byte[] encode(Note note) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            if (note instanceof Request request) {
+            if (note instanceof Note.Change request) {
                 writeHead(out, REQUEST, request.id());
                 writeIds(out, request.change().added());
                 writeIds(out, request.change().removed());
                 out.writeBoolean(request.change().isSettingsUpdated());
                 out.writeLong(request.timeoutNanos());
+            } else if (note instanceof Note.PayloadRequest request) {
+                out.writeByte(PAYLOAD_REQUEST);
+                out.writeInt(request.bytes());
+            } else if (note instanceof Note.ListEdit edit) {
+                out.writeByte(LIST_EDIT);
+                out.writeBoolean(edit.open());
+            } else if (note instanceof Note.Transfer transfer) {
+                writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
+                out.writeInt(transfer.index());
+                byte[] data = new byte[transfer.bytes().remaining()];
+                transfer.bytes().duplicate().get(data);
+                out.write(data);
             } else {
-                writeReply(out, (Reply) note);
+                writeReply(out, (Note.Changed) note);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -58,7 +72,7 @@ final class ChangeNotes {
         return bytes.toByteArray();
     }
 
-    private static void writeReply(DataOutputStream out, Reply reply) throws IOException {
+    private static void writeReply(DataOutputStream out, Note.Changed reply) throws IOException {
         if (reply.outcome() instanceof ChangeOutcome.Applied applied) {
             writeHead(out, APPLIED, reply.id());
             writeIds(out, applied.members().voters());
@@ -75,32 +89,36 @@ final class ChangeNotes {
         }
     }
 
-    /**
-     * Returns null for a kind of note that a later version has added.
-     *
-     * @throws IOException if the note is malformed
-     */
     static @Nullable Note decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int kind = in.readUnsignedByte();
-        if (kind < REQUEST || kind > UNKNOWN) {
-            return null;
-        }
+        return switch (kind) {
+            case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
+            case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
+            case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
+            case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
+                new Note.Transfer(
+                        STEPS.get(kind - TRANSFER), in.readLong(), in.readInt(), ByteBuffer.wrap(in.readAllBytes()));
+            default -> null;
+        };
+    }
+
+    private static Note readChange(int kind, DataInputStream in) throws IOException {
         long id = in.readLong();
         try {
             return switch (kind) {
                 case REQUEST -> {
                     VoterChange change =
                             VoterChange.create().add(values(readIds(in))).remove(values(readIds(in)));
-                    yield new Request(id, in.readBoolean() ? change.settingsUpdated() : change, in.readLong());
+                    yield new Note.Change(id, in.readBoolean() ? change.settingsUpdated() : change, in.readLong());
                 }
                 case APPLIED ->
-                    new Reply(
+                    new Note.Changed(
                             id,
                             new ChangeOutcome.Applied(
                                     new PeerMembers(readIds(in), readIds(in), readIds(in), in.readByte())));
-                case NOT_APPLIED -> new Reply(id, readRefusal(in));
-                default -> new Reply(id, new ChangeOutcome.Unknown(in.readUTF()));
+                case NOT_APPLIED -> new Note.Changed(id, readRefusal(in));
+                default -> new Note.Changed(id, new ChangeOutcome.Unknown(in.readUTF()));
             };
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);

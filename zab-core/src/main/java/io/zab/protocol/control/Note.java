@@ -1,0 +1,46 @@
+package io.zab.protocol.control;
+
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeOutcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** What one node sends to another beside the protocol's messages. A note is lost if its link breaks. */
+public sealed interface Note {
+    /** Passes a voter change to the leader. */
+    record Change(long id, VoterChange change, long timeoutNanos) implements Note {}
+
+    /** Replies to a {@link Change}. */
+    record Changed(long id, ChangeOutcome outcome) implements Note {}
+
+    /** States the payload limit that the sender asks for, or 0. */
+    record PayloadRequest(int bytes) implements Note {}
+
+    /** States whether the sender follows an edit of its peer list. */
+    record ListEdit(boolean open) implements Note {}
+
+    /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
+    record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {
+        /** The order is that of the codes on the wire. */
+        public enum Step {
+            PULL,
+            CHUNK,
+            END,
+            FAILED
+        }
+    }
+
+    default byte[] encode() {
+        return NoteCodec.encode(this);
+    }
+
+    /**
+     * Returns null for a kind of note that a later version has added.
+     *
+     * @throws IOException if the note is malformed
+     */
+    static @Nullable Note decode(byte[] bytes) throws IOException {
+        return NoteCodec.decode(bytes);
+    }
+}

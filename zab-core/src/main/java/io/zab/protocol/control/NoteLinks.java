@@ -1,0 +1,54 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The current link to each peer, and what is known for as long as it lasts. */
+final class NoteLinks {
+    static final class Link {
+        final long number;
+
+        /** The peer list of the process at the other end. */
+        final Set<PeerId> listed;
+
+        boolean editReceived;
+        boolean editSent;
+
+        Link(long number, Set<PeerId> listed) {
+            this.number = number;
+            this.listed = listed;
+        }
+    }
+
+    /** Synchronized, because the threads that copy a state call {@link #send}. */
+    private final Map<PeerId, Link> links = Collections.synchronizedMap(new TreeMap<>());
+
+    private final ControlEffects effects;
+
+    NoteLinks(ControlEffects effects) {
+        this.effects = effects;
+    }
+
+    void add(PeerId peer, long number, Set<PeerId> listed) {
+        links.put(peer, new Link(number, listed));
+    }
+
+    void remove(PeerId peer) {
+        links.remove(peer);
+    }
+
+    @Nullable
+    Link to(PeerId peer) {
+        return links.get(peer);
+    }
+
+    /** Returns false if the peer has no link that carries notes. */
+    boolean send(PeerId peer, Note note) {
+        Link link = to(peer);
+        return link != null && effects.send(peer, link.number, note);
+    }
+}

@@ -1,0 +1,81 @@
+package io.zab.protocol.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Redirect;
+import io.zab.protocol.PeerMembers;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NoteTest {
+    private static Note.Changed refusal(String reason, Redirect redirect) {
+        return new Note.Changed(7, new ChangeOutcome.NotApplied(reason, redirect));
+    }
+
+    private static SortedSet<PeerId> ids(int... ids) {
+        return new TreeSet<>(IntStream.of(ids).mapToObj(PeerId::of).toList());
+    }
+
+    private static void assertBytes(Note note, String hex) throws IOException {
+        byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
+        assertThat(NoteCodec.encode(note)).isEqualTo(bytes);
+        assertThat(NoteCodec.decode(bytes)).isEqualTo(note);
+    }
+
+    @Test
+    void notesKeepTheirReleasedBytes() throws IOException {
+        assertBytes(
+                new Note.Change(7, VoterChange.create().add(4, 5).remove(1).settingsUpdated(), 9),
+                "01 0000000000000007 000200040005 00010001 01 0000000000000009");
+        assertBytes(
+                new Note.Changed(7, new ChangeOutcome.Applied(new PeerMembers(ids(1, 2), ids(3), ids(65_000), 2))),
+                "02 0000000000000007 000200010002 00010003 0001fde8 02");
+        assertBytes(new Note.Changed(7, new ChangeOutcome.Unknown("no")), "04 0000000000000007 00026e6f");
+        assertBytes(new Note.PayloadRequest(1 << 20), "10 00100000");
+        assertBytes(new Note.ListEdit(true), "20 01");
+        assertBytes(new Note.ListEdit(false), "20 00");
+    }
+
+    @Test
+    void noteOfALaterVersionIsIgnoredAndATruncatedOneIsRejected() throws IOException {
+        assertThat(Note.decode(new byte[] {52, 1})).isNull();
+        for (byte kind : new byte[] {1, 2, 3, 4, 16, 48, 49, 50, 51}) {
+            assertThatThrownBy(() -> Note.decode(new byte[] {kind, 1})).isInstanceOf(IOException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, 00", "LEADER, 01", "NEXT_LEADER, 02"})
+    void codeOfRefusalFollowsTheFieldsThatOlderPeersRead(Redirect redirect, String code) throws IOException {
+        byte[] bytes = HexFormat.of().parseHex("03000000000000000700026e6f" + code);
+
+        assertThat(NoteCodec.encode(refusal("no", redirect))).isEqualTo(bytes);
+        assertThat(NoteCodec.decode(bytes)).isEqualTo(refusal("no", redirect));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "peer 1 is not connected, NONE",
+        "peer 1 is not the leader; send the request to peer 3, LEADER",
+        "peer 3 stopped leading; repeat the request at the next leader, NEXT_LEADER"
+    })
+    void textOfRefusalDecidesOnlyIfItHasNoCode(String reason, Redirect redirect) throws IOException {
+        byte[] bytes = NoteCodec.encode(refusal(reason, Redirect.NONE));
+
+        assertThat(NoteCodec.decode(Arrays.copyOf(bytes, bytes.length - 1))).isEqualTo(refusal(reason, redirect));
+        assertThat(NoteCodec.decode(bytes)).isEqualTo(refusal(reason, Redirect.NONE));
+        bytes[bytes.length - 1] = 99;
+        assertThat(NoteCodec.decode(bytes)).as("unknown code").isEqualTo(refusal(reason, Redirect.NONE));
+    }
+}
