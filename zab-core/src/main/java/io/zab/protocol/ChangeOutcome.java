@@ -6,7 +6,21 @@ public sealed interface ChangeOutcome {
     record Applied(PeerMembers members) implements ChangeOutcome {}
 
     /** The request appended nothing to any log. */
-    record NotApplied(String reason, Redirect redirect) implements ChangeOutcome {}
+    record NotApplied(String reason, Redirect redirect, Cause cause) implements ChangeOutcome {
+        public NotApplied(String reason, Redirect redirect) {
+            this(reason, redirect, Cause.REFUSED);
+        }
+    }
+
+    /** Why a request was not applied. */
+    enum Cause {
+        /** The change is unsafe, or the peer cannot decide it. */
+        REFUSED,
+        /** The deadline passed while the change waited, as for a node's catch-up. */
+        EXPIRED,
+        /** The reply has no code that this version knows. Leaders up to 0.4.0 send none. */
+        UNSTATED
+    }
 
     /** Which other peer may accept a refused request. */
     enum Redirect {

@@ -125,7 +125,8 @@ final class LeaderChanges {
             return null;
         }
         return change.configuration == null
-                ? new ChangeOutcome.NotApplied("the deadline passed while " + change.waitingFor, change.redirect)
+                ? new ChangeOutcome.NotApplied(
+                        "the deadline passed while " + change.waitingFor, change.redirect, ChangeOutcome.Cause.EXPIRED)
                 : unknown("the deadline passed");
     }
 

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import java.io.ByteArrayInputStream;
@@ -39,6 +40,9 @@ final class NoteCodec {
 
     /** The index is the code in a note. */
     private static final List<Redirect> REDIRECTS = List.of(Redirect.NONE, Redirect.LEADER, Redirect.NEXT_LEADER);
+
+    /** The index is the code in a note. */
+    private static final List<Cause> CAUSES = List.of(Cause.REFUSED, Cause.EXPIRED);
 
     private NoteCodec() {}
 
@@ -83,6 +87,9 @@ final class NoteCodec {
             writeHead(out, NOT_APPLIED, reply.id());
             writeReason(out, refused.reason());
             out.writeByte(REDIRECTS.indexOf(refused.redirect()));
+            if (refused.cause() != Cause.UNSTATED) {
+                out.writeByte(CAUSES.indexOf(refused.cause()));
+            }
         } else {
             writeHead(out, UNKNOWN, reply.id());
             writeReason(out, ((ChangeOutcome.Unknown) reply.outcome()).reason());
@@ -130,7 +137,9 @@ final class NoteCodec {
         int code = in.read();
         Redirect redirect =
                 code < 0 ? redirectWithoutCode(reason) : code < REDIRECTS.size() ? REDIRECTS.get(code) : Redirect.NONE;
-        return new ChangeOutcome.NotApplied(reason, redirect);
+        int cause = in.read();
+        return new ChangeOutcome.NotApplied(
+                reason, redirect, cause >= 0 && cause < CAUSES.size() ? CAUSES.get(cause) : Cause.UNSTATED);
     }
 
     /** Version 0.3.0 sends no code. It also looks for these words in the replies of later versions. */

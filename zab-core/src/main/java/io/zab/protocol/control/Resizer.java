@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.ListHistory.State;
 import java.time.Duration;
@@ -147,9 +148,9 @@ final class Resizer {
     private void onOutcome(ChangeOutcome outcome, long elapsedNanos) {
         requestInFlight = false;
         if (outcome instanceof ChangeOutcome.NotApplied refused) {
-            // The leader refuses an unsafe change at once. It holds one that only has to wait, as for a node's
-            // catch-up.
-            if (elapsedNanos < REQUEST_NANOS / 2) {
+            // A leader that states no cause refuses an unsafe change at once, and holds one that has to wait.
+            if (refused.cause() == Cause.REFUSED
+                    || (refused.cause() == Cause.UNSTATED && elapsedNanos < REQUEST_NANOS / 2)) {
                 onRefusal(refused.reason());
                 return;
             }

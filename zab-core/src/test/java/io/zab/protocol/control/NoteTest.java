@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NoteTest {
     private static Note.Changed refusal(String reason, Redirect redirect) {
-        return new Note.Changed(7, new ChangeOutcome.NotApplied(reason, redirect));
+        return new Note.Changed(7, new ChangeOutcome.NotApplied(reason, redirect, Cause.UNSTATED));
     }
 
     private static SortedSet<PeerId> ids(int... ids) {
@@ -53,6 +54,14 @@ class NoteTest {
         for (byte kind : new byte[] {1, 2, 3, 4, 16, 48, 49, 50, 51}) {
             assertThatThrownBy(() -> Note.decode(new byte[] {kind, 1})).isInstanceOf(IOException.class);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REFUSED, 00", "EXPIRED, 01"})
+    void causeOfRefusalFollowsTheReleasedFields(Cause cause, String code) throws IOException {
+        assertBytes(
+                new Note.Changed(7, new ChangeOutcome.NotApplied("no", Redirect.NONE, cause)),
+                "03 0000000000000007 00026e6f 00" + code);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.PeerMembers;
 import io.zab.runtime.resize.EditPolicy;
 import io.zab.runtime.resize.ListFile;
@@ -21,13 +22,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drives node 1 of a cluster through restarts. */
 class ResizerTest extends IgnoredEffects {
     private static final SortedSet<PeerId> THREE = ids(1, 2, 3);
     private static final SortedSet<PeerId> FIVE = ids(1, 2, 3, 4, 5);
-    private static final ChangeOutcome REFUSED =
-            new ChangeOutcome.NotApplied("the remedy", ChangeOutcome.Redirect.NONE);
 
     private final Disk disk = new InMemoryDisk();
     private final ListFile file = new ListFile(disk, new NodeLog("test", PeerId.of(1)));
@@ -134,12 +135,14 @@ class ResizerTest extends IgnoredEffects {
         assertThat(notes).isEmpty();
     }
 
-    @Test
-    void refusedChangeFailsReadinessButAWaitingOneDoesNot() {
+    @ParameterizedTest
+    @CsvSource({"EXPIRED, 1, REFUSED, 6", "UNSTATED, 6, UNSTATED, 1"})
+    void refusedChangeFailsReadinessButAWaitingOneDoesNot(
+            Cause waiting, int waitingSeconds, Cause refused, int refusedSeconds) {
         editFiveToThree();
-        refuseRepeatedlyAfter(6);
+        refuseRepeatedlyAfter(waitingSeconds, waiting);
         assertThat(resizer.problem()).isNull();
-        refuseRepeatedlyAfter(1);
+        refuseRepeatedlyAfter(refusedSeconds, refused);
         assertThat(resizer.problem()).contains("the remedy");
     }
 
@@ -155,10 +158,10 @@ class ResizerTest extends IgnoredEffects {
         assertThat(requests).isEmpty();
     }
 
-    private void refuseRepeatedlyAfter(int seconds) {
+    private void refuseRepeatedlyAfter(int seconds, Cause cause) {
         for (int i = 0; i < 10; i++) {
             run(FIVE, seconds);
-            answer.accept(REFUSED);
+            answer.accept(new ChangeOutcome.NotApplied("the remedy", ChangeOutcome.Redirect.NONE, cause));
         }
     }
 
