@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchCondition;
 import java.io.IOException;
@@ -87,6 +88,28 @@ class ArchitectureTest {
                 PROTOCOL,
                 haveNoDependency(
                         "on a stateful API type", dependency -> isStatefulApiType(dependency.getTargetClass())));
+    }
+
+    @Test
+    void peerDoesNotDependOnTheControlLayer() {
+        classes()
+                .that()
+                .resideInAPackage(PROTOCOL)
+                .should(haveNoDependency(
+                        "on the control layer",
+                        dependency -> packageOf(dependency.getTargetClass()).equals(CONTROL)))
+                .check(PRODUCTION);
+    }
+
+    /** The entry points serve the protocol thread, the apply thread and the start of a node. */
+    @Test
+    void controlLayerExposesOnlyValuesInterfacesAndItsEntryPoints() {
+        assertThat(PRODUCTION.stream()
+                        .filter(type -> packageOf(type).equals(CONTROL)
+                                && type.getModifiers().contains(JavaModifier.PUBLIC))
+                        .filter(type -> !type.isRecord() && !type.isEnum() && !type.isInterface())
+                        .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrder("Control", "ReplicaControl", "ListHistory");
     }
 
     /** A seed must replay in any JVM, but the JDK's immutable sets and maps iterate in a random order per JVM. */

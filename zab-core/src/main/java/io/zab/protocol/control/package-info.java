@@ -1,4 +1,11 @@
-/** The decisions that nodes make together on top of the log. Internal, and as pure as {@code io.zab.protocol}. */
+/**
+ * The decisions that nodes make together on top of the log (rules C1 to C5). Internal, and as pure as
+ * {@code io.zab.protocol}.
+ *
+ * <p>Start with {@code Control}, which activates versions, admits voters and follows the peer list.
+ * {@code ReplicaControl} suspends and repairs this node's replica. Nodes exchange an {@code Announcement} through the log,
+ * and a {@code Note} over a link.
+ */
 @NullMarked
 package io.zab.protocol.control;
 

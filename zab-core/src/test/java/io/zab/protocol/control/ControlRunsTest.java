@@ -1,0 +1,148 @@
+package io.zab.protocol.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Checks rules C1 to C5 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
+class ControlRunsTest {
+    /** The only node whose state is ever corrupt, so that every majority is correct. */
+    private static final PeerId FRAGILE = PeerId.of(3);
+
+    private ModelCluster cluster;
+    private int release;
+    private SortedSet<PeerId> list;
+
+    @Test
+    void rulesHoldWhileRestartsChangeMountsVersionsAndLists() {
+        String[] seeds = System.getProperty("zab.control.seeds", "1..40").split("\\.\\.", 2);
+        for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
+            run(seed);
+        }
+    }
+
+    @Test
+    void seedReplaysTheSameRun() {
+        assertThat(run(1)).isEqualTo(run(1)).isNotEqualTo(run(2));
+    }
+
+    private List<String> run(long seed) {
+        cluster = new ModelCluster(seed);
+        release = cluster.random.nextInt(2);
+        list = cluster.voters;
+        try {
+            ModelCluster.ALL.forEach(id -> cluster.restart(id, release, list));
+            for (int second = 0; second < 80; second++) {
+                operate();
+                cluster.runOneSecond();
+            }
+            heal();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError("Seed " + seed + ": " + e + "\n" + String.join("\n", cluster.trace), e);
+        }
+        return cluster.trace;
+    }
+
+    private void operate() {
+        PeerId id = anyId();
+        ModelNode node = cluster.running.get(id);
+        switch (node == null ? 0 : cluster.random.nextInt(16)) {
+            case 0, 1, 2 -> deploy(id);
+            case 3 -> cluster.stop(id);
+            case 4 -> {
+                cluster.wipe(id);
+                deploy(id);
+            }
+            case 5 -> {
+                release = Math.min(release + 1, ModelNode.NEWEST);
+                rollOut();
+            }
+            case 6 -> {
+                list = anyList();
+                rollOut();
+            }
+            case 7 -> change(node, VoterChange.create().add(anyId().value()));
+            case 8 -> change(node, VoterChange.create().remove(anyId().value()));
+            case 9, 10 -> node.control.needVersion(ModelNode.MOUNT, ModelNode.NEWEST);
+            case 11 -> cluster.relink(node, cluster.running.getOrDefault(anyId(), node));
+            case 12 -> cluster.directory(FRAGILE).corrupt |= cluster.fault(20);
+            case 13 -> node.announce(new CheckRecord.Repair(FRAGILE, PeerId.of(1), 0));
+            default -> {}
+        }
+    }
+
+    private void change(ModelNode node, VoterChange change) {
+        node.change(change, cluster.now + Control.REPEAT_NANOS, outcome -> {});
+    }
+
+    private void rollOut() {
+        for (PeerId id : ModelCluster.ALL) {
+            deploy(id);
+            cluster.runOneSecond();
+        }
+    }
+
+    /** Sometimes starts the node with another release or another list. */
+    private void deploy(PeerId id) {
+        cluster.restart(
+                id,
+                cluster.fault(20) ? cluster.random.nextInt(ModelNode.NEWEST + 1) : release,
+                cluster.fault(10) ? anyList() : list);
+    }
+
+    private PeerId anyId() {
+        return PeerId.of(1 + cluster.random.nextInt(ModelCluster.ALL.size()));
+    }
+
+    private SortedSet<PeerId> anyList() {
+        SortedSet<PeerId> ids = new TreeSet<>(ModelCluster.ALL);
+        ids.remove(anyId());
+        ids.remove(anyId());
+        return ids;
+    }
+
+    /** Restarts only the nodes that need it, so that the others must recover from the faults by themselves. */
+    private void heal() {
+        cluster.faulty = false;
+        cluster.trace("heal");
+        for (PeerId id : ModelCluster.ALL) {
+            ModelNode node = cluster.running.get(id);
+            if (node == null || node.version < ModelNode.NEWEST || !node.replica.hasUsualDigest()) {
+                cluster.restart(id, ModelNode.NEWEST, list);
+            }
+        }
+        cluster.runOneSecond();
+        cluster.await("all are ready", ModelNode::isReady);
+        repair();
+        cluster.await("version 2 is active", node -> node.control.activeVersion(ModelNode.MOUNT) >= 2);
+        cluster.await("the requested version is active", node -> {
+            node.control.needVersion(ModelNode.MOUNT, ModelNode.NEWEST);
+            return node.control.activeVersion(ModelNode.MOUNT) == ModelNode.NEWEST;
+        });
+        cluster.await("each change has one answer", node -> node.unansweredChanges == 0);
+        resizeTo(cluster.voters);
+        resizeTo(anyList());
+        cluster.await("all are idle", node -> node.control.isIdle());
+        assertThat(cluster.running).containsOnlyKeys(ModelCluster.ALL);
+    }
+
+    private void repair() {
+        ModelNode first = cluster.running.get(PeerId.of(1));
+        first.replica.compare(false);
+        cluster.await(
+                "a corrupt node is suspended",
+                node -> node.replica.control.isSuspended() == cluster.directory(node.id).corrupt);
+        first.announce(new CheckRecord.Repair(FRAGILE, first.id, 0));
+        cluster.await("all serve", node -> !node.replica.control.isSuspended());
+    }
+
+    private void resizeTo(SortedSet<PeerId> voters) {
+        ModelCluster.ALL.forEach(id -> cluster.restart(id, ModelNode.NEWEST, voters));
+        cluster.await("the voters are " + voters, node -> node.isReady() && cluster.voters.equals(voters));
+    }
+}

@@ -1,0 +1,103 @@
+package io.zab.protocol.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.ReplicaComparison;
+import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerStatus;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a {@link ModelNode}, which is either correct or corrupt. It drives {@link ReplicaControl}, and checks rule C4. */
+final class ModelReplica implements ReplicaEffects {
+    final ReplicaControl control;
+    private final ModelCluster cluster;
+    private final ModelNode node;
+    private final ModelNode.Directory directory;
+
+    /** Stands for a release that changes the digest of equal states without declaring it. */
+    private final int digestOffset;
+
+    private boolean preparing;
+    private boolean confirming;
+
+    ModelReplica(ModelCluster cluster, ModelNode node) {
+        this.cluster = cluster;
+        this.node = node;
+        directory = cluster.directory(node.id);
+        digestOffset = cluster.fault(20) ? 1 : 0;
+        control = new ReplicaControl(node.id, directory.standing, Map.of(), this, cluster.now);
+    }
+
+    boolean hasUsualDigest() {
+        return digestOffset == 0;
+    }
+
+    void compare(boolean confirms) {
+        preparing = true;
+        confirming = confirms;
+        node.announce(new CheckRecord.Prepare());
+    }
+
+    void apply(PeerId from, CheckRecord record, Zxid position, PeerMembers members) {
+        control.applied(from, record, position, members, cluster.now);
+        if (record instanceof CheckRecord.Prepared reply && from.equals(node.id) && preparing) {
+            preparing = false;
+            node.announce(new CheckRecord.Compare(reply.prepare(), confirming, false));
+        }
+    }
+
+    void afterRound(PeerStatus status) {
+        if (control.advance(status, cluster.now)) {
+            compare(control.needsConfirmation());
+        }
+    }
+
+    @Override
+    public void prepare(Zxid position) {
+        node.announce(new CheckRecord.Prepared(position, false));
+    }
+
+    @Override
+    public void report(Zxid position, boolean confirms, boolean diverged) {
+        long state = directory.corrupt ? -position.value() : position.value();
+        node.announce(
+                new CheckRecord.Digest(position, 0, "", 1, 0, state + digestOffset, confirms ? state : 0, Zxid.NONE));
+        node.announce(new CheckRecord.Reported(position, 1, diverged));
+    }
+
+    @Override
+    public void suspend(ReplicaComparison evidence) {
+        cluster.trace("suspend " + node.id);
+        assertThat(directory.corrupt)
+                .as("rule C4: suspended node %s is corrupt", node.id)
+                .isTrue();
+        directory.standing = ReplicaControl.Standing.SUSPENDED;
+    }
+
+    @Override
+    public void resume(ReplicaComparison evidence) {
+        assertThat(directory.corrupt).as("resumed node %s is corrupt", node.id).isFalse();
+        directory.standing = ReplicaControl.Standing.SERVING;
+    }
+
+    @Override
+    public void receiveState(CheckRecord.Repair request, Zxid position) {
+        cluster.trace("repair " + node.id);
+        directory.corrupt = cluster.directory(request.source()).corrupt;
+        directory.standing = ReplicaControl.Standing.SERVING;
+        control.repaired();
+        node.announce(new CheckRecord.Repaired(position, ""));
+    }
+
+    @Override
+    public void sendState(CheckRecord.Repair request, Zxid position) {}
+
+    @Override
+    public void storeAgreements(Map<Integer, Zxid> agreements) {}
+
+    @Override
+    public void compared(@Nullable ReplicaComparison before, ReplicaComparison result) {}
+}
