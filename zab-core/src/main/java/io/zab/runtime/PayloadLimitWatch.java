@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes the cluster's {@link PayloadLimit} to the other threads, and estimates it until the log has one. */
 final class PayloadLimitWatch {
-
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeConfig config;

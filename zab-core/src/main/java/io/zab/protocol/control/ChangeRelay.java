@@ -88,7 +88,6 @@ final class ChangeRelay {
     }
 
     void onLinkDown(PeerId peer) {
-
         if (sent.isEmpty()) {
             return;
         }

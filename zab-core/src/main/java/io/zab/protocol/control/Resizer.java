@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * node with the old list. Confined to the protocol thread, except for {@link #problem}.
  */
 final class Resizer {
-
     private static final long REQUEST_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -15,7 +15,6 @@ import java.util.function.Consumer;
  * requests for all other mounts.
  */
 final class VersionRequests {
-
     private static final class Entry {
         final RequestedActivation activation;
         final int automatic;

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Drives {@link ReplicaControl} on the apply thread, and performs its effects: hashing, files and the copying of a state. */
 public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
-
     private record Received(PeerId from, CheckRecord record) {}
 
     private final CheckContext context;

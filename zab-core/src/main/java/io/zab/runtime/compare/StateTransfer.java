@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * the sender may start later. A lost chunk fails the transfer. A node takes part in one transfer at a time.
  */
 public final class StateTransfer {
-
     private static final int CHUNK_BYTES = 32 << 10;
     private static final long REPEAT_MILLIS = 200;
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Format 3 is a {@link SkippedState} followed by format 2. Format 4 is a {@link DeferredReplay}.
  */
 public final class MountTable {
-
     private final UnnamedMachine application;
     private final SkippedState skipped;
     private final Map<Integer, MountSpec> mounts = new TreeMap<>();

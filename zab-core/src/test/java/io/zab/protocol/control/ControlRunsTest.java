@@ -33,11 +33,12 @@ class ControlRunsTest {
 
     private List<String> run(long seed) {
         cluster = new ModelCluster(seed);
-        release = cluster.random.nextInt(2);
+        release = cluster.random.nextInt(ModelNode.NEWEST + 1);
         list = cluster.voters;
         try {
             ModelCluster.ALL.forEach(id -> cluster.restart(id, release, list));
-            for (int second = 0; second < 80; second++) {
+            // In a long run, later restarts would hide a procedure that is stuck.
+            for (int left = cluster.random.nextBoolean() ? 80 : 3; left > 0; left--) {
                 operate();
                 cluster.runOneSecond();
             }
