@@ -24,6 +24,8 @@ module io.zab.recipes {
             io.zab.spring;
     exports io.zab.recipes.internal.queue to
             io.zab.spring;
+    exports io.zab.recipes.internal.state to
+            io.zab.spring;
 
     // Codec.records reads these packages' commands and rows by reflection.
     opens io.zab.recipes.internal.barrier to
