@@ -1,14 +1,36 @@
 package io.zab.runtime.apply;
 
 import io.zab.Zxid;
+import java.io.DataInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Records disk errors while the state machine reads a snapshot, so that they are not blamed on the state machine. */
 public final class ReadErrorTracker {
     private @Nullable IOException first;
+
+    /** An operation on the disk. */
+    public interface Access<T> {
+        T get() throws IOException;
+    }
+
+    /** Runs an operation, and records its failure. */
+    public <T> T track(Access<T> access) throws IOException {
+        try {
+            return access.get();
+        } catch (IOException e) {
+            throw recordFailure(e);
+        }
+    }
+
+    /** Opens a stream, and records a failure to open or read it. */
+    public DataInputStream open(Access<InputStream> source) throws IOException {
+        return new DataInputStream(wrap(track(source)));
+    }
 
     /** Wraps a stream to record its first failure. */
     public InputStream wrap(InputStream in) {
@@ -48,6 +70,18 @@ public final class ReadErrorTracker {
                     throw recordFailure(e);
                 }
             }
+
+            @Override
+            public void close() throws IOException {
+                try {
+                    super.close();
+                } catch (IOException e) {
+                    throw recordFailure(e);
+                } catch (UncheckedIOException e) {
+                    // The last reader of a retired snapshot deletes it.
+                    throw recordFailure(Objects.requireNonNull(e.getCause()));
+                }
+            }
         };
     }
 
@@ -66,7 +100,7 @@ public final class ReadErrorTracker {
     }
 
     /** Throws if reading the snapshot at {@code zxid} failed. */
-    void rethrow(Zxid zxid) {
+    public void rethrow(Zxid zxid) {
         if (first != null) {
             throw new StoreFailure(
                     "the snapshot at " + zxid + " cannot be read: " + first

@@ -117,8 +117,7 @@ public final class StateMachineRunner {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =
                     new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
-                long unread =
-                        machines.restore(format, in, () -> new DataInputStream(failure.wrap(store.openSnapshot(zxid))));
+                long unread = machines.restore(format, in, () -> failure.open(() -> store.openSnapshot(zxid)));
                 if (unread > 0) {
                     log.warn(
                             "the state machine left " + unread + " bytes of the snapshot at " + zxid
@@ -129,6 +128,7 @@ public final class StateMachineRunner {
                 }
             }
         } catch (StoreFailure | StateMachineFailure e) {
+            failure.rethrow(zxid);
             throw e;
         } catch (Throwable t) {
             failure.rethrow(zxid);
@@ -142,11 +142,7 @@ public final class StateMachineRunner {
         failure.rethrow(zxid); // the state machine may have swallowed a read error
     }
 
-    private interface SnapshotAccess<T> {
-        T get() throws IOException;
-    }
-
-    private static <T> T opening(Zxid zxid, SnapshotAccess<T> access) {
+    private static <T> T opening(Zxid zxid, ReadErrorTracker.Access<T> access) {
         try {
             return access.get();
         } catch (IOException | RuntimeException e) {

@@ -6,10 +6,13 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.protocol.control.CheckRecord.Repair;
+import io.zab.runtime.apply.ReadErrorTracker;
 import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.SnapshotSection;
 import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import io.zab.storage.RepairFiles;
 import io.zab.storage.Store;
@@ -120,16 +123,15 @@ public final class StateRepair {
         int ownFormat = context.machines().snapshotFormat();
         String kept = keep(header, ownFormat, cancel);
         try {
-            restore(RepairFiles.unpublished(position), position, format);
+            restore(
+                    context.disk(),
+                    context.machines(),
+                    RepairFiles.unpublished(position),
+                    position,
+                    format,
+                    new ReadErrorTracker());
         } catch (IOException | RuntimeException unreadable) {
-            try {
-                restore(kept, position, ownFormat);
-            } catch (IOException | RuntimeException e) {
-                throw new StateMachineFailure(
-                        "the state machine could restore neither the copy nor its own state: " + e
-                                + ". This node stops; its data is intact. Fix restore and restart",
-                        e);
-            }
+            restoreKept(context.disk(), context.machines(), kept, position, ownFormat);
             throw new IOException("it cannot restore the copy: " + unreadable.getMessage(), unreadable);
         }
         return kept;
@@ -148,11 +150,28 @@ public final class StateRepair {
         }
     }
 
-    private void restore(String path, Zxid position, int format) throws IOException {
-        try (DiskFile file = context.disk().open(path, false)) {
-            SnapshotSection.Source source = () -> RepairFiles.read(file, path, position);
-            context.machines().restore(format, source.open(), source);
+    /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */
+    static void restoreKept(Disk disk, MountTable machines, String path, Zxid position, int format) {
+        ReadErrorTracker reads = new ReadErrorTracker();
+        try {
+            restore(disk, machines, path, position, format, reads);
+        } catch (IOException | RuntimeException e) {
+            reads.rethrow(position);
+            throw new StateMachineFailure(
+                    "the state machine could restore neither the copy nor its own state: " + e
+                            + ". This node stops; its data is intact. Fix restore and restart",
+                    e);
         }
+    }
+
+    private static void restore(
+            Disk disk, MountTable machines, String path, Zxid position, int format, ReadErrorTracker reads)
+            throws IOException {
+        try (DiskFile file = reads.track(() -> disk.open(path, false))) {
+            SnapshotSection.Source source = () -> reads.open(() -> RepairFiles.read(file, path, position));
+            machines.restore(format, source.open(), source);
+        }
+        reads.rethrow(); // The state machine may have swallowed a read error.
     }
 
     private void requireNoView() throws IOException {

@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
 /** The node detects a read error even if the state machine treats it as the end of the snapshot. */
@@ -67,5 +68,18 @@ class ReadErrorTrackerTest {
         in.read();
 
         assertThatCode(() -> failure.rethrow(ZXID)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void recordsAFailureToClose() {
+        IOException error = new IOException("cannot delete the retired snapshot");
+        InputStream in = failure.wrap(new ByteArrayInputStream(new byte[0]) {
+            @Override
+            public void close() {
+                throw new UncheckedIOException(error);
+            }
+        });
+        assertThatThrownBy(in::close).hasMessageContaining("retired snapshot");
+        assertThatThrownBy(failure::rethrow).isSameAs(error);
     }
 }

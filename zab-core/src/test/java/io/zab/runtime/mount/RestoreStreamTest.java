@@ -1,6 +1,7 @@
 package io.zab.runtime.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ class RestoreStreamTest {
     /** Spans several chunks of the file and of a section. */
     private final byte[] state = new byte[250 * PIECE_BYTES];
 
+    private final InMemoryDisk disk = new InMemoryDisk();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
@@ -90,6 +93,20 @@ class RestoreStreamTest {
         assertThat(warnings()).singleElement().asString().contains("left 249992 bytes of the snapshot at 1:0 unread");
     }
 
+    @Test
+    void failureToReopenTheSnapshotIsADiskFailure() {
+        Restore truncatesFile = in -> {
+            in.readByte();
+            try (var file = disk.open("snapshots/" + disk.list("snapshots").get(0), false)) {
+                file.setSize(0);
+            }
+            assertThat(in.available()).isPositive();
+        };
+        assertThatThrownBy(() -> restore(2, truncatesFile))
+                .isNotInstanceOf(StateMachineFailure.class)
+                .hasMessageContaining("Check the disk");
+    }
+
     private List<String> warnings() {
         return lines.list.stream()
                 .map(ILoggingEvent::getFormattedMessage)
@@ -114,7 +131,6 @@ class RestoreStreamTest {
                 restore.from(in);
             }
         };
-        InMemoryDisk disk = new InMemoryDisk();
         PeerId self = PeerId.of(1);
         try (DiskStore store =
                 DiskStore.open(disk, "a test", "restore", self, () -> new StorageId(new UUID(1, 1)), 1 << 20)) {

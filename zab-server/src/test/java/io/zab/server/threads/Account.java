@@ -42,6 +42,9 @@ final class Account implements TypedStateMachine<Long, Long> {
     /** A wrong release also restores wrongly. Otherwise it would be correct when it has no deposit to replay. */
     @Override
     public void restore(DataInputStream in) throws IOException {
+        if (in.available() != Long.BYTES + 1) {
+            throw new IOException("The account's snapshot has " + in.available() + " bytes");
+        }
         state = new State(in.readLong(), in.readBoolean() || wrongRelease);
     }
 

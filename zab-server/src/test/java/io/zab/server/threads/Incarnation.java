@@ -35,9 +35,6 @@ final class Incarnation implements NodeListener {
     final RecordingMachine ledger;
     final ZabNode node;
 
-    /** A disk that fails while the mounts are restored or repaired can be reported as a failed state machine. */
-    volatile boolean mounted;
-
     private final ApplyOrderCheck order;
     private final int number;
     private final ThreadPoolExecutor executor =
@@ -167,7 +164,7 @@ final class Incarnation implements NodeListener {
         boolean excused = switch (change.reason()) {
             case CLOSED -> true;
             case STORAGE_FAILED -> disk.hasFailed();
-            case STATE_MACHINE_FAILED -> mayFail || (mounted && disk.hasFailed());
+            case STATE_MACHINE_FAILED -> mayFail;
             default -> false;
         };
         order.check(change.to() != Role.STOPPED || excused, "StopsForACause", "process %d: %s", number, change);

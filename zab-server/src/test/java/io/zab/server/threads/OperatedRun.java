@@ -61,7 +61,6 @@ final class OperatedRun extends ThreadedRun {
     Incarnation start(int id, int number, SplittableRandom choices) {
         SimDisk disk = deployment.disks.computeIfAbsent(id, any -> new SimDisk("disk" + id, choices.split()));
         return new Incarnation(number, disk, order, choices, process -> {
-            process.mounted = true;
             var account = deployment.releaseOf(id).newAccount();
             Transport transport = network.transport();
             ManagedNode started = deployment.start(id, process, transport, account);
