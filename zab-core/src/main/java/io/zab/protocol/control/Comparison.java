@@ -9,7 +9,6 @@ import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ final class Comparison {
     private final Map<PeerId, Reported> reports = new TreeMap<>();
 
     /** The last earlier position at which a replica agreed with a majority, or with all others. */
-    private final Map<Replica, Zxid> agreed = new HashMap<>();
+    private final Map<Replica, Zxid> agreed = new LinkedHashMap<>();
 
     Comparison(Zxid position, boolean confirming, boolean forced, Set<PeerId> voters) {
         this.position = position;

@@ -3,7 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +24,7 @@ final class MountActivation {
 
     private static final class Progress {
         final MountVersion own;
-        final Map<PeerId, Integer> announced = new HashMap<>();
+        final Map<PeerId, Integer> announced = new LinkedHashMap<>();
         int active;
         /** The highest version whose activation was proposed since the last announcement. */
         int requested;

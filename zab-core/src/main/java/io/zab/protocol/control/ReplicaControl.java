@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -272,10 +271,13 @@ public final class ReplicaControl {
 
     /** Returns the nodes that have replied to this or a later {@link Prepare}, and whether each is busy. */
     public synchronized Map<PeerId, Boolean> repliesTo(Zxid prepare) {
-        return prepared.entrySet().stream()
-                .filter(entry -> !entry.getValue().prepare().isBefore(prepare))
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().busy()));
+        Map<PeerId, Boolean> replies = new TreeMap<>();
+        prepared.forEach((node, reply) -> {
+            if (!reply.prepare().isBefore(prepare)) {
+                replies.put(node, reply.busy());
+            }
+        });
+        return replies;
     }
 
     /** Returns the error of a repair, which is empty after a success, or null if it has not ended. */

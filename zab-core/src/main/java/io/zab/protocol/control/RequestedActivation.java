@@ -3,7 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -23,7 +23,7 @@ final class RequestedActivation {
 
     private final PeerId self;
     private final MountVersion own;
-    private final Map<PeerId, Announcement.Reply> replies = new HashMap<>();
+    private final Map<PeerId, Announcement.Reply> replies = new LinkedHashMap<>();
     private int active;
     private boolean requesting;
     private boolean requestSent;

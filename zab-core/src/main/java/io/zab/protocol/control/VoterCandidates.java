@@ -3,7 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +22,10 @@ final class VoterCandidates {
     private final MachineView unnamed;
     private final List<MountVersion> own;
     /** What each peer has announced, by mount id. Only the ids in {@link #own} are kept. */
-    private final Map<PeerId, Map<Integer, MountVersion>> announced = new HashMap<>();
+    private final Map<PeerId, Map<Integer, MountVersion>> announced = new LinkedHashMap<>();
 
     /** The version that suffices, by mount id, where that is lower than this node's own. */
-    private final Map<Integer, Integer> sufficient = new HashMap<>();
+    private final Map<Integer, Integer> sufficient = new LinkedHashMap<>();
 
     private boolean announcing;
     private long announcedAt;
@@ -45,7 +45,7 @@ final class VoterCandidates {
     }
 
     void onAnnouncement(PeerId peer, Announcement announcement) {
-        Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new HashMap<>());
+        Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new LinkedHashMap<>());
         if (announcement instanceof Announcement.OfMount theirs
                 && own.stream().anyMatch(each -> each.id() == theirs.mount().id())) {
             machines.put(theirs.mount().id(), theirs.mount());

@@ -25,7 +25,7 @@ class NettyArchitectureTest {
     /** Each of these packages may use only those after it. */
     private static final List<String> LAYERS = List.of(OURS, OURS + ".keys", OURS + ".codec", OURS + ".wire");
 
-    private static final List<String> PUBLIC = List.of("NettyTransport", "Tls", "SecurityStatus");
+    private static final List<String> PUBLIC = List.of("NettyTransport", "Tls", "SecurityStatus", "CallerFilter");
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
     @Test
