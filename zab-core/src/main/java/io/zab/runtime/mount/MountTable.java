@@ -133,7 +133,7 @@ public final class MountTable {
         if (!skipped.isEmpty()) {
             return SkippedState.SNAPSHOT_FORMAT;
         }
-        return active.isEmpty() && application.kind().acceptsWrites() ? 1 : 2;
+        return active.isEmpty() && application.fitsFormat1() ? 1 : 2;
     }
 
     /** Takes the views of all state machines at the same zxid. Returns null if the only state machine does. */

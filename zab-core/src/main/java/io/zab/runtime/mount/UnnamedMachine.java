@@ -41,6 +41,7 @@ public final class UnnamedMachine implements MachineView {
     }
 
     private final MachineKind kind;
+    private final boolean mayVote;
     final SkippedState skipped;
     final StateMachine machine;
 
@@ -55,6 +56,7 @@ public final class UnnamedMachine implements MachineView {
     public UnnamedMachine(@Nullable StateMachine machine, boolean mayVote, SkippedState skipped) {
         this.kind = classify(machine, mayVote);
         this.machine = machine == null ? new StandInStore() : machine;
+        this.mayVote = mayVote;
         this.skipped = skipped;
     }
 
@@ -161,6 +163,11 @@ public final class UnnamedMachine implements MachineView {
                 kind == MachineKind.KV
                         ? "the cluster has data for an application's own state machine, which a server cannot read"
                         : "the cluster has data for stateMachine(...), but this node was started without one");
+    }
+
+    /** Format 1 cannot omit the state. After a restart, an observer would take its unused state for the cluster's. */
+    boolean fitsFormat1() {
+        return kind.acceptsWrites() && (used || mayVote || kind != MachineKind.APP);
     }
 
     /** A voter also keeps an application's initial state, unless a peer is known to be unable to read it. */

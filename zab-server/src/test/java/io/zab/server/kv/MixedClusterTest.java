@@ -182,6 +182,26 @@ class MixedClusterTest {
     }
 
     @Test
+    void observersSnapshotOfItsUnusedStateDoesNotMakeItApplyTheServersRecords() throws Exception {
+        start(1, new KvStore(), List.of());
+        snapshotEvery = 1;
+        Count count = new Count();
+        boolean published = false;
+        while (!published) {
+            start(9, count, List.of()).readBarrier().join();
+            try (Stream<Path> files = Files.list(root.resolve("node9/snapshots"))) {
+                published = files.anyMatch(file -> file.toString().endsWith(".snap"));
+            }
+        }
+        ZabNode restarted = start(9, count, List.of());
+
+        nodes.get(1).propose(PUT).join();
+        restarted.readBarrier().join();
+
+        assertThat(count.applied).isZero();
+    }
+
+    @Test
     void incompleteObserverPassesForWholeOnlyAfterItHasCopiedTheState() throws Exception {
         start(1, new KvStore()).propose(PUT).join();
         start(9, null);
