@@ -35,7 +35,10 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
     private record Arrival(String name, int parties, long generation) {}
 
     private final Table<ClaimId, Arrival> arrivals = new Table<>(
-            ClaimId.CODEC, Codec.records(Arrival.class), (claim, arrival) -> 2 * Table.charge(arrival.name()));
+            ClaimId.CODEC,
+            Codec.records(Arrival.class),
+            (claim, arrival) -> 2 * Table.charge(arrival.name()),
+            (claim, row) -> row.name());
     private final List<Table<?, ?>> tables = List.of(arrivals);
     private final Map<String, TreeSet<ClaimId>> waiting = new HashMap<>();
 

@@ -30,7 +30,8 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     private final Table<String, KeyHistory> keys = new Table<>(
             Codec.strings(),
             KeyHistory.CODEC,
-            (key, history) -> history.current().present() ? history.charge(key) : 0);
+            (key, history) -> history.current().present() ? history.charge(key) : 0,
+            (key, row) -> key);
     private final ChangeLog log = new ChangeLog();
     private final Map<Long, TreeSet<String>> ephemeralKeys = new HashMap<>();
     /** The writes of the current record. */

@@ -24,7 +24,7 @@ public final class CounterState extends RecipeState<CounterState.Command> {
     }
 
     private final Table<String, Long> counters =
-            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Table.charge(name));
+            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Table.charge(name), (name, row) -> name);
     private final List<Table<?, ?>> tables = List.of(counters);
 
     public CounterState(ReplicatedState state) {

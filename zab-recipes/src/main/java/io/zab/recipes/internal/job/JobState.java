@@ -43,9 +43,9 @@ public final class JobState extends RecipeState<JobCommand> {
     public record Runner(String name, String schedule) {}
 
     private final Table<String, JobRow> jobs =
-            new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge);
-    private final Table<ClaimId, Runner> runners =
-            new Table<>(ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> charge(runner));
+            new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge, (name, row) -> name);
+    private final Table<ClaimId, Runner> runners = new Table<>(
+            ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> charge(runner), (claim, row) -> row.name());
     /** The job of each revoked run, by the run's token, which is also the id of its timer. */
     private final Table<Long, String> revoked =
             new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Table.charge(name));

@@ -33,13 +33,17 @@ public final class LatchState extends RecipeState<LatchState.Command> {
         }
     }
 
-    private final Table<String, Progress> latches =
-            new Table<>(Codec.strings(), Codec.records(Progress.class), (name, progress) -> Table.charge(name));
+    private final Table<String, Progress> latches = new Table<>(
+            Codec.strings(),
+            Codec.records(Progress.class),
+            (name, progress) -> Table.charge(name),
+            (name, row) -> name);
     /** The value is the zxid of the participant's count-down. */
     private final Table<Participant, Long> participants = new Table<>(
             Codec.records(Participant.class),
             Codec.longs(),
-            (participant, zxid) -> Table.charge(participant.latch() + participant.name()));
+            (participant, zxid) -> Table.charge(participant.latch() + participant.name()),
+            (participant, zxid) -> participant.latch());
 
     private final List<Table<?, ?>> tables = List.of(latches, participants);
     private @Nullable String opened;

@@ -53,8 +53,11 @@ public final class LockState extends RecipeState<LockState.Acquire> {
         }
     }
 
-    private final Table<ClaimId, Request> requests =
-            new Table<>(ClaimId.CODEC, new RequestCodec(), (claim, request) -> 2 * Table.charge(request.name()));
+    private final Table<ClaimId, Request> requests = new Table<>(
+            ClaimId.CODEC,
+            new RequestCodec(),
+            (claim, request) -> 2 * Table.charge(request.name()),
+            (claim, row) -> row.name());
     private final List<Table<?, ?>> tables = List.of(requests);
     private final Map<String, Resource> resources = new HashMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */

@@ -22,8 +22,11 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
 
     private final QueueState queues;
     /** By the id of the message that was offered with the key. */
-    private final Table<Long, OfferKey> keys =
-            new Table<>(Codec.longs(), Codec.records(OfferKey.class), (id, row) -> charge(row.queue(), row.key()));
+    private final Table<Long, OfferKey> keys = new Table<>(
+            Codec.longs(),
+            Codec.records(OfferKey.class),
+            (id, row) -> charge(row.queue(), row.key()),
+            (id, row) -> row.queue());
     /** The takes whose maxAttempts differs from the one that their queue was created with. */
     private final Table<ClaimId, Long> attemptLimits =
             new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Table.ROW_BYTES / 2);

@@ -47,15 +47,19 @@ public final class QueueState extends RecipeState<QueueCommand> {
     private final DeathListener deaths;
     private final QueueExtension extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
-    private final Table<String, Bounds> queues =
-            new Table<>(Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name));
+    private final Table<String, Bounds> queues = new Table<>(
+            Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name), (name, row) -> name);
 
     private final Table<Long, Message> messages = new Table<>(
             Codec.longs(),
             Codec.records(Message.class),
-            (id, message) -> Table.charge(message.queue()) + message.value().length);
-    private final Table<ClaimId, Taker> takers =
-            new Table<>(ClaimId.CODEC, Codec.records(Taker.class), (claim, taker) -> Table.charge(taker.queue()));
+            (id, message) -> Table.charge(message.queue()) + message.value().length,
+            (id, row) -> row.queue());
+    private final Table<ClaimId, Taker> takers = new Table<>(
+            ClaimId.CODEC,
+            Codec.records(Taker.class),
+            (claim, taker) -> Table.charge(taker.queue()),
+            (claim, row) -> row.queue());
     private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
     private final Map<String, QueueIndex> indexes = new HashMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */

@@ -11,6 +11,8 @@ public record Refusal(Cause cause, String message) {
     public enum Cause {
         INVALID,
         LIMIT,
+        /** The budget, a heap or a quota is used up. */
+        MEMORY,
         CONFLICT,
         /** A queue was created with other bounds. */
         OTHER_BOUNDS,
@@ -42,7 +44,7 @@ public record Refusal(Cause cause, String message) {
         String text = "Not applied: " + message;
         return switch (cause) {
             case INVALID -> new IllegalArgumentException(text);
-            case LIMIT -> new LimitExceededException(text);
+            case LIMIT, MEMORY -> new LimitExceededException(text);
             case CONFLICT, OTHER_BOUNDS -> new NameConflictException(text);
             case NOT_FOUND, IN_USE, SESSION_SUSPECTED -> new NotAppliedException(text);
             case SESSION_ENDED -> new SessionLostException(text);

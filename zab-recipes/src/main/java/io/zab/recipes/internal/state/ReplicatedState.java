@@ -49,6 +49,7 @@ public final class ReplicatedState {
             List.of(new Upgrade(this, FIRST_CODE_OF_VERSION_3), new Upgrade(this, FIRST_CODE_OF_VERSION_4));
     private final Applications applications = new Applications(this);
     private final NameOrigins origins = new NameOrigins(this);
+    private NamespaceUsage usage = new NamespaceUsage();
     private int version = 1;
 
     private long zxid;
@@ -71,6 +72,7 @@ public final class ReplicatedState {
         byCode[part.code()] = part;
         parts.add(part);
         charged.addAll(part.chargedTables());
+        part.chargedTables().forEach(table -> table.reportTo(usage::add));
         parts.sort(Comparator.comparingInt(RecipeState::code));
         RecipeState<?> extension = part.extension();
         if (extension != null) {
@@ -196,6 +198,10 @@ public final class ReplicatedState {
         return parts.stream().anyMatch(part -> part.kindOf(name) != null);
     }
 
+    public NamespaceUsage usage() {
+        return usage;
+    }
+
     public long usedBytes() {
         return bytesOf(charged);
     }
@@ -215,7 +221,8 @@ public final class ReplicatedState {
         long used = usedBytes();
         return used + moreBytes <= Limits.TOTAL_BYTES
                 ? null
-                : Refusal.limit(
+                : new Refusal(
+                        Refusal.Cause.MEMORY,
                         "the recipes use " + used + " bytes, this needs " + moreBytes + " more, and the limit is "
                                 + Limits.TOTAL_BYTES + ". Consume messages or delete keys, then try again");
     }
@@ -343,6 +350,8 @@ public final class ReplicatedState {
             zxid = at;
             version = stored;
             installs.forEach(Runnable::run);
+            usage = new NamespaceUsage();
+            charged.forEach(table -> table.reportTo(usage::add));
             claimsBySession.clear();
             changedClaims.clear();
             parts.forEach(RecipeState::reindex);

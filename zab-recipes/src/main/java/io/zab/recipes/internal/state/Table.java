@@ -5,6 +5,8 @@ import io.zab.Snapshot;
 import io.zab.collect.PersistentMap;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.function.BiFunction;
+import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,21 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final ToLongBiFunction<K, V> charge;
+    private final @Nullable BiFunction<K, V, String> name;
+    private ObjLongConsumer<String> ledger = (any, change) -> {};
     private PersistentMap<K, V> rows = PersistentMap.empty();
     private long bytes;
     private int firstVersion = 1;
     private boolean optional;
 
     public Table(Codec<K> keys, Codec<V> values, ToLongBiFunction<K, V> charge) {
+        this(keys, values, charge, null);
+    }
+
+    /** @param name gives the full name of a row's recipe or key, whose namespace is charged for the row. It must not change while the row exists */
+    public Table(
+            Codec<K> keys, Codec<V> values, ToLongBiFunction<K, V> charge, @Nullable BiFunction<K, V, String> name) {
+        this.name = name;
         this.keys = keys;
         this.values = values;
         this.charge = charge;
@@ -75,7 +86,12 @@ public final class Table<K extends Comparable<K>, V> implements Section {
 
     public void put(K key, V value) {
         V old = rows.get(key);
-        bytes += charge.applyAsLong(key, value) - (old == null ? 0 : charge.applyAsLong(key, old));
+        long after = charge.applyAsLong(key, value);
+        long before = old == null ? 0 : charge.applyAsLong(key, old);
+        if (after != before) {
+            account(key, value, after);
+            account(key, value, -before);
+        }
         rows = rows.put(key, value);
     }
 
@@ -83,10 +99,38 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     public @Nullable V remove(K key) {
         V old = rows.get(key);
         if (old != null) {
-            bytes -= charge.applyAsLong(key, old);
+            account(key, old, -charge.applyAsLong(key, old));
             rows = rows.remove(key);
         }
         return old;
+    }
+
+    private void account(K key, V value, long change) {
+        bytes += change;
+        if (name != null && change != 0) {
+            ledger.accept(name.apply(key, value), change);
+        }
+    }
+
+    @Override
+    public void reportTo(ObjLongConsumer<String> target) {
+        ledger = target;
+        charges().forEach(target);
+    }
+
+    @Override
+    public Charges charges() {
+        PersistentMap<K, V> view = rows;
+        return action -> {
+            if (name != null) {
+                for (PersistentMap.Node<K, V> row : view) {
+                    long charged = charge.applyAsLong(row.key(), row.value());
+                    if (charged > 0) {
+                        action.accept(name.apply(row.key(), row.value()), charged);
+                    }
+                }
+            }
+        };
     }
 
     /** Returns the current rows. Later changes to the table do not affect them. */

@@ -37,12 +37,21 @@ public final class WorkState extends RecipeState<WorkCommand> {
     /** An item that a worker has gained, lost or must stop. */
     record OwnerChange(ClaimId owner, String item) {}
 
-    private final Table<String, Settings> groups =
-            new Table<>(Codec.strings(), Codec.records(Settings.class), (name, settings) -> Table.charge(name));
-    private final Table<ClaimId, Member> workers =
-            new Table<>(ClaimId.CODEC, Codec.records(Member.class), (claim, worker) -> Table.charge(worker.group()));
-    private final Table<Long, Item> items =
-            new Table<>(Codec.longs(), Codec.records(Item.class), (id, item) -> charge(item.group(), item.name()));
+    private final Table<String, Settings> groups = new Table<>(
+            Codec.strings(),
+            Codec.records(Settings.class),
+            (name, settings) -> Table.charge(name),
+            (name, row) -> name);
+    private final Table<ClaimId, Member> workers = new Table<>(
+            ClaimId.CODEC,
+            Codec.records(Member.class),
+            (claim, worker) -> Table.charge(worker.group()),
+            (claim, row) -> row.group());
+    private final Table<Long, Item> items = new Table<>(
+            Codec.longs(),
+            Codec.records(Item.class),
+            (id, item) -> charge(item.group(), item.name()),
+            (id, row) -> row.group());
     private final List<Table<?, ?>> tables = List.of(groups, workers, items);
     private final Map<String, GroupIndex> indexes = new TreeMap<>();
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */

@@ -57,7 +57,9 @@ final class Backlog {
         }
         var forecast = PreparedOffer.forecast(oldest.stream().map(Entry::offer).toList(), 0, 0, CAPACITY_DIVISOR);
         Refusal refusal = forecast.accepted() == 0 ? forecast.refusal() : null;
-        exceedsBounds = closing && refusal != null && refusal.cause() == Refusal.Cause.LIMIT;
+        exceedsBounds = closing
+                && refusal != null
+                && (refusal.cause() == Refusal.Cause.LIMIT || refusal.cause() == Refusal.Cause.MEMORY);
         if (exceedsBounds) {
             return oldest;
         }
