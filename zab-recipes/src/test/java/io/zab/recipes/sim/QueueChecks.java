@@ -4,8 +4,8 @@ import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.DeliveryLimits;
-import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.Message;
+import io.zab.recipes.internal.queue.OwnBoundsCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.TimedOffers;
 import io.zab.recipes.internal.state.ClaimId;
@@ -22,7 +22,7 @@ final class QueueChecks {
     private static final int LIMITS = 67;
     private static final Codec<DeliveryLimits.Command> LIMIT_COMMANDS = Codec.records(DeliveryLimits.Command.class);
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
-    private static final Codec<ExtendedCommand> EXTENDED_COMMANDS = Codec.records(ExtendedCommand.class);
+    private static final Codec<OwnBoundsCommand> EXTENDED_COMMANDS = Codec.records(OwnBoundsCommand.class);
     private static final Codec<AttemptCommand> ATTEMPT_COMMANDS = Codec.records(AttemptCommand.class);
     private static final Codec<TimedOffers.Command> TIMED_COMMANDS = Codec.records(TimedOffers.Command.class);
     private static final int EXTENSION = 19;
@@ -100,7 +100,7 @@ final class QueueChecks {
     void afterRecord(LogEntry entry) {
         PersistentMap<Long, Message> after = run.reference().engine.queueState().messages();
         QueueCommand command = unwrap(entry);
-        ExtendedCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
+        OwnBoundsCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
         if (extended != null) {
             onExtended(extended, entry, after);
         } else if (command != null && !(entry.result() instanceof Refusal)) {
@@ -110,7 +110,7 @@ final class QueueChecks {
         for (PersistentMap.Node<Long, Message> row : before) {
             long id = row.key();
             boolean removes = (command instanceof QueueCommand.Ack ack && ack.id() == id)
-                    || (extended instanceof ExtendedCommand.Cancel cancel && cancel.id() == id)
+                    || (extended instanceof OwnBoundsCommand.Cancel cancel && cancel.id() == id)
                     || (command instanceof QueueCommand.Discard && row.value().status() == Message.Status.DEAD);
             run.check(after.get(id) != null || removes, "NoLostMessage", "message %d vanished", id);
             if (after.get(id) == null) {
@@ -130,10 +130,10 @@ final class QueueChecks {
         before = after;
     }
 
-    private void onExtended(ExtendedCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
-        if (command instanceof ExtendedCommand.KeyedOffer keyed) {
+    private void onExtended(OwnBoundsCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
+        if (command instanceof OwnBoundsCommand.KeyedOffer keyed) {
             onKeyedOffer(keyed, entry, after);
-        } else if (command instanceof ExtendedCommand.Cancel cancel) {
+        } else if (command instanceof OwnBoundsCommand.Cancel cancel) {
             Message old = before.get(cancel.id());
             boolean waited =
                     old != null && (old.status() == Message.Status.DELAYED || old.status() == Message.Status.READY);
@@ -148,15 +148,15 @@ final class QueueChecks {
             }
         } else if (!(entry.result() instanceof Refusal)) {
             onCommand(
-                    command instanceof ExtendedCommand.Offer offer
+                    command instanceof OwnBoundsCommand.Offer offer
                             ? offer.offer()
-                            : ((ExtendedCommand.Take) command).take(),
+                            : ((OwnBoundsCommand.Take) command).take(),
                     entry,
                     after);
         }
     }
 
-    private void onKeyedOffer(ExtendedCommand.KeyedOffer keyed, LogEntry entry, PersistentMap<Long, Message> after) {
+    private void onKeyedOffer(OwnBoundsCommand.KeyedOffer keyed, LogEntry entry, PersistentMap<Long, Message> after) {
         Key known = keys.get(keyed.key());
         if (known != null && entry.result().equals(known.id())) {
             run.check(after.size() == before.size(), "OneMessagePerKey", "a repeat of %s added a message", known);

@@ -53,7 +53,9 @@ public final class PreparedOffer {
 
     /** Estimates the heap that the message takes, here or in its queue. */
     public long heapBytes() {
-        return Table.charge(queue()) + valueBytes() + (key == null ? 0 : QueueExtension.charge(queue(), key.value()));
+        return Table.charge(queue())
+                + valueBytes()
+                + (key == null ? 0 : KeysAndAttemptLimits.charge(queue(), key.value()));
     }
 
     /** Submits the offer with the propose timeout. */
@@ -61,7 +63,7 @@ public final class PreparedOffer {
         if (key == null && timeMillis == null) {
             return requests.offer(offer);
         }
-        byte[] record = encode(offer.bounds(), false);
+        byte[] record = requests.encodeOffer(offer, true, key, timeMillis);
         return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
     }
 
@@ -77,14 +79,14 @@ public final class PreparedOffer {
         if (unbounded) {
             bounds = new Bounds(Integer.MAX_VALUE, Long.MAX_VALUE, bounds.maxAttempts());
         }
-        if (client.isActive(Feature.CHANGED_QUEUE_OPTIONS)) {
-            return client.host().proposeWithoutDeadline(encode(bounds, unbounded), lane);
-        }
-        Bounds inUse = requests.boundsInUse();
-        if (!inUse.equals(bounds)) {
+        boolean ownBounds = client.isActive(Feature.CHANGED_QUEUE_OPTIONS);
+        Bounds named = ownBounds ? bounds : requests.boundsInUse();
+        if (!named.equals(bounds)) {
             client.host().requestVersion();
         }
-        return client.host().proposeWithoutDeadline(requests.queues.encode(with(inUse)), lane);
+        Key sent = key != null && unbounded ? new Key(key.value(), key.retentionNanos(), Integer.MAX_VALUE) : key;
+        return client.host()
+                .proposeWithoutDeadline(requests.encodeOffer(offer.with(named), ownBounds, sent, timeMillis), lane);
     }
 
     /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
@@ -107,7 +109,7 @@ public final class PreparedOffer {
 
     /** Throws if even an empty queue would not accept the offer. */
     public void requirePossible() {
-        int size = encode(offer.bounds(), false).length;
+        int size = requests.encodeOffer(offer, true, key, timeMillis).length;
         int sizeMax = client.settings().payloadBytesMax().getAsInt();
         if (size > sizeMax) {
             throw new PayloadTooLargeException(
@@ -170,24 +172,5 @@ public final class PreparedOffer {
                 ? null
                 : Refusal.limit(requests.label() + " would remember more than " + key.maxKeys()
                         + " offer keys. Try again later, raise that bound, or shorten the key retention");
-    }
-
-    private QueueCommand.Offer with(Bounds bounds) {
-        return new QueueCommand.Offer(queue(), bounds, offer.priority(), offer.delayNanos(), offer.value());
-    }
-
-    /** Returns a record of mount version 2 or later. */
-    private byte[] encode(Bounds bounds, boolean unboundedKeys) {
-        QueueState queues = requests.queues;
-        if (key == null) {
-            return timeMillis == null
-                    ? queues.encodeExtended(new ExtendedCommand.Offer(with(bounds)))
-                    : queues.timedOffers.encode(new TimedOffers.Command.Offer(with(bounds), timeMillis));
-        }
-        var keyed = new ExtendedCommand.KeyedOffer(
-                with(bounds), key.value(), key.retentionNanos(), unboundedKeys ? Integer.MAX_VALUE : key.maxKeys());
-        return timeMillis == null
-                ? queues.encodeExtended(keyed)
-                : queues.timedOffers.encode(new TimedOffers.Command.KeyedOffer(keyed, timeMillis));
     }
 }

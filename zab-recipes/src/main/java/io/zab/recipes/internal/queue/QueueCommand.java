@@ -14,7 +14,11 @@ public sealed interface QueueCommand {
     }
 
     @Tag(1)
-    record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value) implements QueueCommand {}
+    record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value) implements QueueCommand {
+        Offer with(Bounds other) {
+            return new Offer(queue, other, priority, delayNanos, value);
+        }
+    }
 
     @Tag(2)
     record Take(ClaimId claim, String queue, Bounds bounds, long leaseNanos, boolean queues) implements QueueCommand {}

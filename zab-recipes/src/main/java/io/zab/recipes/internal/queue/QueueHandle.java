@@ -121,7 +121,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             return new PreparedOffer(requests, offer, null, millis);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
-        Refusal badKey = QueueExtension.checkKey(key, retentionNanos);
+        Refusal badKey = KeysAndAttemptLimits.checkKey(key, retentionNanos);
         if (badKey != null) {
             throw badKey.toException();
         }
@@ -145,7 +145,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Boolean> cancel(long id) {
-        return client.submit(null, queues.extension(), new ExtendedCommand.Cancel(name, id), Boolean.class::cast);
+        return client.submit(null, queues.extension(), new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
     }
 
     @Override

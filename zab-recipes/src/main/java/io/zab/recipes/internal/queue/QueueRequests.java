@@ -64,7 +64,7 @@ final class QueueRequests {
         return Kind.QUEUE.named(name);
     }
 
-    private boolean hasVersion2() {
+    private boolean allowsOwnBounds() {
         return activated || client.gate(Feature.CHANGED_QUEUE_OPTIONS).isOpen();
     }
 
@@ -92,9 +92,9 @@ final class QueueRequests {
             var take = new QueueCommand.Take(claim, name, requested(), Math.max(leaseNanos, BEGIN_NANOS), waits);
             return queues.limits.encode(new DeliveryLimits.Command.Take(take, false));
         }
-        if (hasVersion2()) {
-            return queues.encodeExtended(
-                    new ExtendedCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
+        if (allowsOwnBounds()) {
+            return queues.encodeWithOwnBounds(
+                    new OwnBoundsCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
         }
         Bounds named = heldBack ? boundsInUse() : bounds;
         if (!named.equals(bounds)) {
@@ -155,11 +155,30 @@ final class QueueRequests {
         return new QueueCommand.Offer(name, requested(), priority, delayNanos, value);
     }
 
+    /**
+     * Returns the oldest form of record that can express an offer.
+     *
+     * @param ownBounds whether its bounds may differ from the queue's. A key or a time implies that
+     */
+    byte[] encodeOffer(
+            QueueCommand.Offer offer, boolean ownBounds, PreparedOffer.@Nullable Key key, @Nullable Long timeMillis) {
+        if (key != null) {
+            var keyed = new OwnBoundsCommand.KeyedOffer(offer, key.value(), key.retentionNanos(), key.maxKeys());
+            return timeMillis == null
+                    ? queues.encodeWithOwnBounds(keyed)
+                    : queues.timedOffers.encode(new TimedOffers.Command.KeyedOffer(keyed, timeMillis));
+        }
+        if (timeMillis != null) {
+            return queues.timedOffers.encode(new TimedOffers.Command.Offer(offer, timeMillis));
+        }
+        return ownBounds ? queues.encodeWithOwnBounds(new OwnBoundsCommand.Offer(offer)) : queues.encode(offer);
+    }
+
     /** Proposes an offer without a key. The caller must not hold the monitor. */
     CompletableFuture<Long> offer(QueueCommand.Offer offer) {
         return client.operation(
                 completion -> {
-                    boolean differs = !hasVersion2() && !boundsInUse().equals(bounds);
+                    boolean differs = !allowsOwnBounds() && !boundsInUse().equals(bounds);
                     if (!heldBack && (differs || asking)) {
                         client.runLocked(() -> offerLater(offer, completion));
                         return;
@@ -183,10 +202,9 @@ final class QueueRequests {
     }
 
     private void propose(QueueCommand.Offer offer, MountHost.Lane lane, RecipeHost.Completion completion) {
-        byte[] record = hasVersion2()
-                ? queues.encodeExtended(new ExtendedCommand.Offer(offer))
-                : queues.encode(new QueueCommand.Offer(
-                        name, heldBack ? boundsInUse() : bounds, offer.priority(), offer.delayNanos(), offer.value()));
+        boolean ownBounds = allowsOwnBounds();
+        byte[] record =
+                encodeOffer(ownBounds ? offer : offer.with(heldBack ? boundsInUse() : bounds), ownBounds, null, null);
         client.host().propose(record, lane, client.settings().proposeTimeout(), (result, failure) -> {
             if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.OTHER_BOUNDS) {
                 offerLater(offer, completion);
@@ -199,7 +217,7 @@ final class QueueRequests {
     /** Runs the action once a request can succeed although the bounds differ. The caller holds the monitor. */
     void afterConflict(Runnable action) {
         waiting.add(action);
-        if (hasVersion2() || heldBack) {
+        if (allowsOwnBounds() || heldBack) {
             release();
         } else {
             ask();

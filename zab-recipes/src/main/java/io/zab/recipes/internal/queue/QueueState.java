@@ -45,7 +45,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     final TimedOffers timedOffers;
     final DeliveryLimits limits;
     private final DeathListener deaths;
-    private final QueueExtension extension;
+    private final KeysAndAttemptLimits extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues = new Table<>(
             Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name), (name, row) -> name);
@@ -67,7 +67,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     public QueueState(ReplicatedState state, DeathListener deaths) {
         super(state, 3, Codec.records(QueueCommand.class));
-        extension = new QueueExtension(state, this);
+        extension = new KeysAndAttemptLimits(state, this);
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
@@ -75,12 +75,12 @@ public final class QueueState extends RecipeState<QueueCommand> {
     }
 
     @Override
-    protected QueueExtension extension() {
+    protected KeysAndAttemptLimits extension() {
         return extension;
     }
 
     /** Encodes a record of mount version 2. Any thread. */
-    public byte[] encodeExtended(ExtendedCommand command) {
+    public byte[] encodeWithOwnBounds(OwnBoundsCommand command) {
         return extension.encode(command);
     }
 

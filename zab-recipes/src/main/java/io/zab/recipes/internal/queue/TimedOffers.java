@@ -19,7 +19,7 @@ public final class TimedOffers extends RecipeState<TimedOffers.Command> {
         record Offer(QueueCommand.Offer offer, long time) implements Command {}
 
         @Tag(2)
-        record KeyedOffer(ExtendedCommand.KeyedOffer offer, long time) implements Command {}
+        record KeyedOffer(OwnBoundsCommand.KeyedOffer offer, long time) implements Command {}
 
         /** The voters' clocks have reached this time. */
         @Tag(3)

@@ -17,7 +17,7 @@ import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.DeliveryLimits;
-import io.zab.recipes.internal.queue.ExtendedCommand;
+import io.zab.recipes.internal.queue.OwnBoundsCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.queue.TimedOffers;
@@ -73,7 +73,7 @@ class ArbitraryCommandsTest {
             Map.entry(68, NameOrigins.Announce.class),
             Map.entry(48, UnlaunchedRuns.Command.class),
             Map.entry(18, LockExtension.Command.class),
-            Map.entry(19, ExtendedCommand.class),
+            Map.entry(19, OwnBoundsCommand.class),
             Map.entry(21, WorkExtension.Command.class)));
 
     /** Jobs need several steps before a command has an effect, so they are drawn more often. */
@@ -129,7 +129,7 @@ class ArbitraryCommandsTest {
                         AttemptCommand.ConsumerTake.class,
                         TimedOffers.Command.Release.class,
                         LockExtension.Command.Revoke.class,
-                        ExtendedCommand.KeyedOffer.class,
+                        OwnBoundsCommand.KeyedOffer.class,
                         WorkExtension.Command.JoinAs.class);
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What mount version 2 adds to the queues' state: offer keys, and the attempt limits of takes. A key has a timer once
  * its message has left the queue.
  */
-final class QueueExtension extends RecipeState<ExtendedCommand> {
+final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     record OfferKey(String queue, String key, long retentionNanos) {}
 
     private final QueueState queues;
@@ -35,8 +35,8 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
     /** Message ids by queue and key. */
     private final Map<String, Map<String, Long>> ids = new HashMap<>();
 
-    QueueExtension(ReplicatedState state, QueueState queues) {
-        super(state, 19, Codec.records(ExtendedCommand.class));
+    KeysAndAttemptLimits(ReplicatedState state, QueueState queues) {
+        super(state, 19, Codec.records(OwnBoundsCommand.class));
         this.queues = queues;
     }
 
@@ -59,19 +59,19 @@ final class QueueExtension extends RecipeState<ExtendedCommand> {
     }
 
     @Override
-    protected Object apply(ExtendedCommand command) {
-        if (command instanceof ExtendedCommand.Offer offer) {
+    protected Object apply(OwnBoundsCommand command) {
+        if (command instanceof OwnBoundsCommand.Offer offer) {
             return queues.offer(offer.offer(), false, 0);
-        } else if (command instanceof ExtendedCommand.KeyedOffer offer) {
+        } else if (command instanceof OwnBoundsCommand.KeyedOffer offer) {
             return offerOnce(offer);
-        } else if (command instanceof ExtendedCommand.Take take) {
+        } else if (command instanceof OwnBoundsCommand.Take take) {
             return queues.take(take.take(), false);
         }
-        ExtendedCommand.Cancel cancel = (ExtendedCommand.Cancel) command;
+        OwnBoundsCommand.Cancel cancel = (OwnBoundsCommand.Cancel) command;
         return queues.cancel(cancel.queue(), cancel.id());
     }
 
-    private Object offerOnce(ExtendedCommand.KeyedOffer keyed) {
+    private Object offerOnce(OwnBoundsCommand.KeyedOffer keyed) {
         String queue = keyed.offer().queue();
         Map<String, Long> known = keysOf(queue);
         Long first = known.get(keyed.key());

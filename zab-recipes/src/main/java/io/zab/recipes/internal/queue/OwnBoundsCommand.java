@@ -3,17 +3,17 @@ package io.zab.recipes.internal.queue;
 import io.zab.Tag;
 
 /** The commands that mount version 2 adds to the queues. An offer or take may name any bounds, which apply to it. */
-public sealed interface ExtendedCommand {
+public sealed interface OwnBoundsCommand {
     @Tag(1)
-    record Offer(QueueCommand.Offer offer) implements ExtendedCommand {}
+    record Offer(QueueCommand.Offer offer) implements OwnBoundsCommand {}
 
     @Tag(2)
     record KeyedOffer(QueueCommand.Offer offer, String key, long retentionNanos, int maxKeys)
-            implements ExtendedCommand {}
+            implements OwnBoundsCommand {}
 
     @Tag(3)
-    record Take(QueueCommand.Take take) implements ExtendedCommand {}
+    record Take(QueueCommand.Take take) implements OwnBoundsCommand {}
 
     @Tag(4)
-    record Cancel(String queue, long id) implements ExtendedCommand {}
+    record Cancel(String queue, long id) implements OwnBoundsCommand {}
 }
