@@ -18,7 +18,11 @@ module io.zab.recipes {
     exports io.zab.recipes.internal to
             io.zab.embedded,
             io.zab.spring;
+    exports io.zab.recipes.internal.remote to
+            io.zab.embedded,
+            io.zab.spring;
     exports io.zab.recipes.internal.client to
+            io.zab.embedded,
             io.zab.spring;
     exports io.zab.recipes.internal.console to
             io.zab.spring;

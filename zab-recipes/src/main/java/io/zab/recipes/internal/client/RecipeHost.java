@@ -3,7 +3,6 @@ package io.zab.recipes.internal.client;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
-import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
 import java.util.Set;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
  * monitor. A completion runs later, while the caller holds that monitor.
  */
-public interface RecipeHost {
+public interface RecipeHost extends Platform {
     /** The deadline of a request that is never given up. */
     Duration NEVER = Duration.ofDays(36_500);
 
@@ -39,14 +38,6 @@ public interface RecipeHost {
             Timeouts timeouts,
             Duration proposeTimeout,
             IntSupplier payloadBytesMax) {}
-
-    /** Returns the monotonic clock. Any thread. */
-    long nanoTime();
-
-    /** Returns the wall clock in Unix milliseconds. Only jobs and timed offers use it. Any thread. */
-    default long wallMillis() {
-        return 0;
-    }
 
     /** Returns the ids of the voters, as far as this node knows. */
     default Set<Integer> voters() {
@@ -83,30 +74,6 @@ public interface RecipeHost {
     /** Completes once this node has applied everything that was committed before the call. */
     void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion);
 
-    /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
-    void dispatch(Runnable task);
-
-    /** Like {@link #dispatch}, for a short task of the recipes that must not wait for the application's callbacks. */
-    default void dispatchInternal(Runnable task) {
-        dispatch(task);
-    }
-
-    /** Returns the executor for the future of a request that the calling thread makes. Any thread. */
-    StageExecutor stageExecutor();
-
-    /** Returns the number of callbacks that have not begun. Any thread. */
-    default int callbackBacklog() {
-        return 0;
-    }
-
-    /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
-    void wakeUp();
-
-    /** Stops the node, because a failure has left the recipes' work half done. Any thread. */
-    default void fail(Throwable cause) {
-        throw new IllegalStateException("The recipes failed", cause);
-    }
-
     /** See {@link MountHost#isStandalone}. */
     default boolean isStandalone() {
         return false;
@@ -119,11 +86,6 @@ public interface RecipeHost {
 
     /** See {@link MountHost#isSuspended}. */
     default boolean isSuspended() {
-        return false;
-    }
-
-    /** Returns whether a task may wait for a record. It may not if one thread simulates the whole cluster. */
-    default boolean allowsBlocking() {
         return false;
     }
 

@@ -1,0 +1,43 @@
+package io.zab.recipes.internal.client;
+
+import io.zab.concurrent.StageExecutor;
+
+/** The clocks and threads of a process that uses the recipes. No method may call back. */
+public interface Platform {
+    /** Returns the monotonic clock. Any thread. */
+    long nanoTime();
+
+    /** Returns the wall clock in Unix milliseconds. Only jobs and timed offers use it. Any thread. */
+    default long wallMillis() {
+        return 0;
+    }
+
+    /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
+    void dispatch(Runnable task);
+
+    /** Like {@link #dispatch}, for a short task of the recipes that must not wait for the application's callbacks. */
+    default void dispatchInternal(Runnable task) {
+        dispatch(task);
+    }
+
+    /** Returns the executor for the future of a request that the calling thread makes. Any thread. */
+    StageExecutor stageExecutor();
+
+    /** Returns the number of callbacks that have not begun. Any thread. */
+    default int callbackBacklog() {
+        return 0;
+    }
+
+    /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
+    void wakeUp();
+
+    /** Stops the node, because a failure has left the recipes' work half done. Any thread. */
+    default void fail(Throwable cause) {
+        throw new IllegalStateException("The recipes failed", cause);
+    }
+
+    /** Returns whether a task may wait for a record. It may not if one thread simulates the whole cluster. */
+    default boolean allowsBlocking() {
+        return false;
+    }
+}

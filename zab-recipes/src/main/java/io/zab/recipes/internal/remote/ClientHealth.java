@@ -1,0 +1,19 @@
+package io.zab.recipes.internal.remote;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a client's connection.
+ *
+ * @param server the address of its server; null while it has none
+ * @param problem why it is not ready; null if a server has recently confirmed a quorum
+ * @param refused whether a server has refused its token or settings. It keeps trying
+ * @param wrongCluster whether the servers belong to a cluster that is behind the one that it has used
+ * @param attachments how often it has attached to a server
+ */
+public record ClientHealth(
+        @Nullable String server, @Nullable String problem, boolean refused, boolean wrongCluster, long attachments) {
+    public boolean isReady() {
+        return problem == null;
+    }
+}

@@ -1,0 +1,32 @@
+package io.zab.recipes.internal.remote;
+
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * The settings of a client.
+ *
+ * @param token called for each connection, under the client's monitor
+ * @param secret securely random, and new in each process. It proves the client's identity when it changes servers
+ * @param processId another random number, which is not secret
+ * @param description shown to operators, such as the host and the release
+ */
+public record ClientSettings(
+        Supplier<String> token,
+        UUID secret,
+        long processId,
+        Duration lease,
+        Duration proposeTimeout,
+        boolean waitForRoom,
+        String description) {
+    /** It is longer than a node's, because a change of servers may follow an election. */
+    public static final Duration DEFAULT_LEASE = Duration.ofSeconds(6);
+
+    public static final Duration LEASE_MAX = Duration.ofHours(1);
+
+    @Override
+    public String toString() {
+        return "ClientSettings[lease=" + lease + "]";
+    }
+}
