@@ -10,6 +10,8 @@ module io.zab.embedded {
     exports io.zab.embedded;
     exports io.zab.embedded.internal to
             io.zab.spring;
+    exports io.zab.embedded.internal.admin to
+            io.zab.spring;
     exports io.zab.embedded.internal.backup to
             io.zab.spring;
 }

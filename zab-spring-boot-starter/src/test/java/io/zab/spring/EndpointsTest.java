@@ -74,7 +74,8 @@ class EndpointsTest {
             standalone(directory)
                     .withPropertyValues(EXPOSE_ALL, "management.endpoints." + grant)
                     .run(context -> assertError(
-                            context.getBean(MembersEndpoint.class).changeVoters(List.of("2"), null, null, null),
+                            context.getBean(MembersEndpoint.class)
+                                    .changeVoters(SecurityContext.NONE, List.of("2"), null, null, null),
                             403,
                             "management.endpoint.zab.access=unrestricted"));
         }
@@ -85,12 +86,16 @@ class EndpointsTest {
         var runner = standalone(directory)
                 .withPropertyValues(EXPOSE_ALL, "management.endpoints.access.default=UNRESTRICTED");
         runner.run(context -> assertError(
-                context.getBean(ReplicasEndpoint.class).compare(1, 2, null, null), 403, ReplicasEndpoint.ACCESS));
+                context.getBean(ReplicasEndpoint.class).compare(SecurityContext.NONE, 1, 2, null, null),
+                403,
+                ReplicasEndpoint.ACCESS));
         runner.withPropertyValues(ReplicasEndpoint.ACCESS + "=UNRESTRICTED").run(context -> {
             ReplicasEndpoint endpoint = context.getBean(ReplicasEndpoint.class);
-            assertThat(endpoint.compare(null, null, null, null).getBody()).containsEntry("differences", 0);
-            assertError(endpoint.compare(1, null, null, null), 400, "two node ids");
-            assertError(endpoint.compare(1, 2, null, null), 409, "node 2 does not reply");
+            assertThat(endpoint.compare(SecurityContext.NONE, null, null, null, null)
+                            .getBody())
+                    .containsEntry("differences", 0);
+            assertError(endpoint.compare(SecurityContext.NONE, 1, null, null, null), 400, "two node ids");
+            assertError(endpoint.compare(SecurityContext.NONE, 1, 2, null, null), 409, "node 2 does not reply");
         });
     }
 
@@ -104,11 +109,44 @@ class EndpointsTest {
                     MembersEndpoint endpoint = context.getBean(MembersEndpoint.class);
                     List<String> two = List.of("2");
 
-                    assertError(endpoint.changeVoters(null, null, null, null), 400, "names no voter");
-                    assertError(endpoint.changeVoters(List.of("two"), null, null, null), 400, "add is [two]");
-                    assertError(endpoint.changeVoters(two, two, null, null), 400, "both added and removed");
-                    assertError(endpoint.changeVoters(two, null, null, Duration.ZERO), 400, "timeout is PT0S");
-                    assertError(endpoint.changeVoters(two, null, null, null), 409, "zab.dynamic-membership=true");
+                    assertError(
+                            endpoint.changeVoters(SecurityContext.NONE, null, null, null, null), 400, "names no voter");
+                    assertError(
+                            endpoint.changeVoters(SecurityContext.NONE, List.of("two"), null, null, null),
+                            400,
+                            "add is [two]");
+                    assertError(
+                            endpoint.changeVoters(SecurityContext.NONE, two, two, null, null),
+                            400,
+                            "both added and removed");
+                    assertError(
+                            endpoint.changeVoters(SecurityContext.NONE, two, null, null, Duration.ZERO),
+                            400,
+                            "timeout is PT0S");
+                    assertError(
+                            endpoint.changeVoters(SecurityContext.NONE, two, null, null, null),
+                            409,
+                            "zab.dynamic-membership=true");
+                });
+    }
+
+    @Test
+    void mistypedIdIsReportedByARemovalAndATransfer() {
+        Contexts.singleNode(directory)
+                .withPropertyValues(EXPOSE_ALL, MembersEndpoint.ACCESS + "=UNRESTRICTED", "zab.startup-timeout=1m")
+                .run(context -> {
+                    MembersEndpoint endpoint = context.getBean(MembersEndpoint.class);
+                    assertThat(endpoint.changeVoters(SecurityContext.NONE, null, List.of("7"), null, null)
+                                    .getBody())
+                            .containsEntry("notVoters", List.of(7));
+                    assertThat(endpoint.perform(SecurityContext.NONE, "leader", 7, null)
+                                    .getBody()
+                                    .get("error"))
+                            .asString()
+                            .contains("7");
+                    assertThat(endpoint.perform(SecurityContext.NONE, "leader", 1, null)
+                                    .getBody())
+                            .containsEntry("leader", 1);
                 });
     }
 
@@ -117,12 +155,15 @@ class EndpointsTest {
         Path backups = directory.resolve("backups");
         var runner = standalone(directory.resolve("data")).withPropertyValues(EXPOSE_ALL, ALLOW_BACKUPS);
 
-        runner.run(context ->
-                assertError(context.getBean(BackupEndpoint.class).backup(null), 409, BackupEndpoint.DIRECTORY));
+        runner.run(context -> assertError(
+                context.getBean(BackupEndpoint.class).backup(SecurityContext.NONE, null),
+                409,
+                BackupEndpoint.DIRECTORY));
         runner.withPropertyValues(BackupEndpoint.DIRECTORY + "=" + backups).run(context -> {
             for (int i = 0; i < 2; i++) {
-                Map<String, Object> body =
-                        context.getBean(BackupEndpoint.class).backup(null).getBody();
+                Map<String, Object> body = context.getBean(BackupEndpoint.class)
+                        .backup(SecurityContext.NONE, null)
+                        .getBody();
                 Path file = Path.of((String) body.get("file"));
 
                 assertThat(file).hasParentRaw(backups);
@@ -141,8 +182,10 @@ class EndpointsTest {
         runner.withPropertyValues("zab.backup.dir=" + backups).run(context -> {
             assertThat(context.getBeanProvider(BackupMetrics.class)).hasSize(1);
             assertThat(context.getBean(Zab.class).backupAge().toHours()).isZero();
-            Object file =
-                    context.getBean(BackupEndpoint.class).backup(null).getBody().get("file");
+            Object file = context.getBean(BackupEndpoint.class)
+                    .backup(SecurityContext.NONE, null)
+                    .getBody()
+                    .get("file");
             assertThat(Path.of((String) file)).hasParentRaw(backups);
         });
         runner.withPropertyValues("zab.backup.dir=")

@@ -2,6 +2,7 @@ package io.zab.server.admin;
 
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.embedded.internal.admin.ClusterOperations;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -68,7 +69,7 @@ public final class BackupRoute implements RouteTable {
             return refuse(503, "This node is sending another backup. Retry when it is done, or use another node");
         }
         Path file = temporaryDirectory.resolve("zab-backup-" + UUID.randomUUID());
-        return node.admin()
+        return new ClusterOperations(node, request.actor())
                 .backup(file, timeout)
                 .thenApplyAsync(zxid -> stream(file, zxid), threads)
                 .exceptionally(thrown -> {

@@ -1,22 +1,20 @@
 package io.zab.server.admin;
 
 import io.zab.NodeStatus;
+import io.zab.OutcomeUnknownException;
 import io.zab.PeerId;
-import io.zab.Role;
 import io.zab.ZabException;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.recipes.internal.console.Audit;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
 import io.zab.server.http.RouteTable;
 import io.zab.server.json.Json;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /leader} transfers the leadership. */
@@ -42,7 +40,10 @@ public final class LeaderRoute implements RouteTable {
 
     private CompletableFuture<Response> post(Request request) {
         try {
-            return transfer(target(request), request.timeout());
+            return new ClusterOperations(node, request.actor())
+                    .transfer(target(request), request.timeout())
+                    .thenApply(leader -> transferred(leader.orElse(null)))
+                    .exceptionally(this::failure);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }
@@ -71,54 +72,24 @@ public final class LeaderRoute implements RouteTable {
         return new PeerId(id);
     }
 
-    private CompletableFuture<Response> transfer(@Nullable PeerId target, Duration timeout) {
-        NodeStatus before = node.status();
-        if (before.role() != Role.LEADING || !before.ready()) {
-            return CompletableFuture.completedFuture(notLeading(before));
-        }
-        return (target == null ? node.transferLeadership() : node.transferLeadership(target))
-                .copy()
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((done, thrown) -> thrown != null
-                        ? failure(thrown)
-                        : Response.json(
-                                200,
-                                Json.object(
-                                        "cluster", before.cluster(),
-                                        "previousLeader", before.id().value(),
-                                        "leader",
-                                                StatusJson.number(
-                                                        target != null
-                                                                ? target
-                                                                : node.status().leader()))));
-    }
-
-    private static Response notLeading(NodeStatus status) {
-        PeerId leader = status.leader();
-        boolean known = leader != null && !leader.equals(status.id());
+    private Response transferred(@Nullable PeerId leader) {
+        NodeStatus status = node.status();
         return Response.json(
-                known ? 421 : 503,
+                200,
                 Json.object(
-                        "error",
-                        known
-                                ? "Only the leader can transfer the leadership. Send this to node " + leader
-                                : "This node knows no established leader. Retry, or check its status",
-                        "outcome",
-                        "not_applied",
-                        "id",
-                        status.id().value(),
-                        "leader",
-                        StatusJson.number(leader)));
+                        "cluster", status.cluster(),
+                        "previousLeader", status.id().value(),
+                        "leader", StatusJson.number(leader)));
     }
 
-    private static Response failure(Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof TimeoutException) {
-            return Response.json(
-                    504, Json.object("error", "The transfer did not end within the timeout", "outcome", "unknown"));
+    private Response failure(Throwable thrown) {
+        Throwable cause = Audit.cause(thrown);
+        if (cause instanceof ClusterOperations.NotLeadingException) {
+            NodeStatus status = node.status();
+            boolean known = status.leader() != null && !status.id().equals(status.leader());
+            return MembersRoute.refusal(known ? 421 : 503, cause, status);
         }
-        return cause instanceof ZabException
+        return cause instanceof ZabException && !(cause instanceof OutcomeUnknownException)
                 ? Response.error(409, String.valueOf(cause.getMessage()))
                 : Response.failure(cause, true);
     }

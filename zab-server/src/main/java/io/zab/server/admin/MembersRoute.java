@@ -7,6 +7,8 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.recipes.internal.console.Audit;
 import io.zab.runtime.WrongLeaderException;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
@@ -22,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /members} lists the voters and observers. {@code POST /members} changes the voters. */
@@ -30,8 +31,6 @@ public final class MembersRoute implements RouteTable {
     public static final String PATH = "/members";
 
     private static final List<String> PARAMETERS = List.of("add", "remove", "settingsUpdated", "timeout");
-
-    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
 
     private final ZabNode node;
     private final boolean dynamic;
@@ -80,19 +79,10 @@ public final class MembersRoute implements RouteTable {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }
         NodeStatus before = node.status();
-        return currentMembers(before, timeout)
-                .thenCompose(earlier ->
-                        node.admin().change(change, timeout).thenApply(after -> changed(change, earlier, after)))
+        return new ClusterOperations(node, request.actor())
+                .changeVoters(change, timeout)
+                .thenApply(this::changed)
                 .exceptionally(e -> failure(e, before));
-    }
-
-    /** A follower first catches up, or it might report a voter that was just added as no voter. */
-    private CompletableFuture<Members> currentMembers(NodeStatus status, Duration timeout) {
-        if (!status.ready() || status.role() != Role.FOLLOWING) {
-            return CompletableFuture.completedFuture(node.admin().members());
-        }
-        return node.readBarrier(timeout.compareTo(CATCH_UP_MAX) < 0 ? timeout : CATCH_UP_MAX)
-                .handle((reached, failure) -> node.admin().members());
     }
 
     private static VoterChange parse(Request request) {
@@ -144,14 +134,12 @@ public final class MembersRoute implements RouteTable {
 
     /** Tells a refusal by the leader (409) from a request that another node (421) or a later attempt (503) may accept. */
     private Response failure(Throwable thrown, NodeStatus before) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable cause = Audit.cause(thrown);
         // The other subclasses stand for overload or shutdown.
         if (cause.getClass() != NotAppliedException.class && !(cause instanceof WrongLeaderException)) {
             return Response.failure(cause, true);
         }
         NodeStatus now = node.status();
-        PeerId leader = now.leader();
         int status;
         if (cause instanceof WrongLeaderException refusal) {
             // With 421, the leader runs a version to which no change can be passed.
@@ -161,13 +149,17 @@ public final class MembersRoute implements RouteTable {
         } else {
             status = 503;
         }
+        return refusal(status, cause, now);
+    }
+
+    static Response refusal(int status, Throwable cause, NodeStatus now) {
         return Response.json(
                 status,
                 Json.object(
                         "error", cause.getMessage(),
                         "outcome", "not_applied",
                         "id", now.id().value(),
-                        "leader", StatusJson.number(leader)));
+                        "leader", StatusJson.number(now.leader())));
     }
 
     /** A leader that has removed itself is about to transfer its leadership. */
@@ -175,20 +167,10 @@ public final class MembersRoute implements RouteTable {
         return status.ready() && (status.role() != Role.LEADING || status.voter());
     }
 
-    /** Also names the ids for which there was nothing to do, because a mistyped id would otherwise look like a success. */
-    private Response changed(VoterChange change, Members before, Members after) {
-        Map<String, @Nullable Object> view = view(after);
-        view.put(
-                "alreadyVoters",
-                numbers(change.added().stream()
-                        .filter(before.voters()::contains)
-                        .toList()));
-        view.put(
-                "notVoters",
-                numbers(change.removed().stream()
-                        .filter(id -> !before.voters().contains(id)
-                                && !before.pendingVoters().contains(id))
-                        .toList()));
+    private Response changed(ClusterOperations.Changed changed) {
+        Map<String, @Nullable Object> view = view(changed.members());
+        view.put("alreadyVoters", numbers(changed.alreadyVoters()));
+        view.put("notVoters", numbers(changed.notVoters()));
         return Response.json(200, view);
     }
 

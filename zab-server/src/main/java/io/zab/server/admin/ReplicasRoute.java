@@ -4,6 +4,9 @@ import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.embedded.internal.admin.ClusterOperations.Compared;
+import io.zab.recipes.internal.console.Audit;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -13,7 +16,6 @@ import io.zab.server.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,19 +38,14 @@ public final class ReplicasRoute implements RouteTable {
                         COMPARE,
                         Need.ADMIN,
                         (request, threads) ->
-                                respond(() -> node.admin().compareReplicas(request.timeout()), result -> List.of())),
-                new Route(
-                        "POST",
-                        REPAIR,
-                        Need.ADMIN,
-                        (request, threads) ->
-                                respond(() -> repair(request), result -> result.differingFrom(id(request, "from")))));
+                                respond(() -> new ClusterOperations(node, request.actor()).compare(request.timeout()))),
+                new Route("POST", REPAIR, Need.ADMIN, (request, threads) -> respond(() -> repair(request))));
     }
 
-    private CompletableFuture<ReplicaComparison> repair(Request request) {
-        return "true".equals(request.query().get("force"))
-                ? node.admin().forceRepair(id(request, "node"), id(request, "from"), request.timeout())
-                : node.admin().repair(id(request, "node"), id(request, "from"), request.timeout());
+    private CompletableFuture<Compared> repair(Request request) {
+        boolean force = "true".equals(request.query().get("force"));
+        return new ClusterOperations(node, request.actor())
+                .repair(id(request, "node"), id(request, "from"), force, request.timeout());
     }
 
     private static PeerId id(Request request, String name) {
@@ -58,31 +55,27 @@ public final class ReplicasRoute implements RouteTable {
         return LeaderRoute.parseTarget(name, request.query().getOrDefault(name, ""));
     }
 
-    private static CompletableFuture<Response> respond(
-            Supplier<CompletableFuture<ReplicaComparison>> operation,
-            Function<ReplicaComparison, List<PeerId>> remaining) {
+    private static CompletableFuture<Response> respond(Supplier<CompletableFuture<Compared>> operation) {
         try {
-            return operation.get().handle((result, thrown) -> {
-                if (thrown instanceof NotAppliedException) {
-                    return Response.refusedWrite(409, String.valueOf(thrown.getMessage()));
-                }
-                return thrown == null
-                        ? Response.json(200, json(result, remaining.apply(result)))
-                        : Response.failure(thrown, true);
-            });
+            return operation
+                    .get()
+                    .thenApply(compared -> Response.json(200, json(compared.result(), compared.summary())))
+                    .exceptionally(thrown -> Audit.cause(thrown) instanceof NotAppliedException refusal
+                            ? Response.refusedWrite(409, String.valueOf(refusal.getMessage()))
+                            : Response.failure(thrown, true));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }
     }
 
     static @Nullable Map<String, @Nullable Object> json(@Nullable ReplicaComparison result) {
-        return result == null ? null : json(result, List.of());
+        return result == null ? null : json(result, result.toString());
     }
 
-    private static Map<String, @Nullable Object> json(ReplicaComparison result, List<PeerId> remaining) {
+    private static Map<String, @Nullable Object> json(ReplicaComparison result, String summary) {
         return Json.object(
                 "summary",
-                result + (remaining.isEmpty() ? "" : "; still to repair: " + remaining),
+                summary,
                 "position",
                 result.position(),
                 "checked",

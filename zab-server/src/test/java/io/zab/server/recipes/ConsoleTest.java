@@ -23,7 +23,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -121,24 +123,44 @@ class ConsoleTest {
         assertThat(command(0, "job list --filter many/ --failures").lines()).hasSize(105);
     }
 
-    @Test
-    void logNamesActorAndOutcomeButNoValue() throws Exception {
+    private static List<String> auditOf(Executable actions) throws Throwable {
         Logger logger = (Logger) LoggerFactory.getLogger("io.zab.audit");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.setLevel(Level.INFO);
         logger.addAppender(log);
         try {
-            cluster.send(1, "PUT /config/keys/x%0Ay", "password");
-            post("set?name=x%0Ay&seen=0", "password");
+            actions.execute();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
         }
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void logNamesActorAndOutcomeButNoValue() throws Throwable {
+        List<String> log = auditOf(() -> {
+            cluster.send(1, "PUT /config/keys/x%0Ay", "password");
+            post("set?name=x%0Ay&seen=0", "password");
+        });
         String line = "set key \"x\\u000ay\" by \"127.0.0.1\": ";
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly(line + "done", line + "not applied");
+        assertThat(log).containsExactly(line + "done", line + "not applied");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/backup, take backup",
+        "/leader?to=9, transfer leadership to node 9",
+        "/members?remove=9, add voters [] and remove voters [9]",
+        "/replicas/repair?node=1&from=1&force=true, force repair of node 1 from node 1"
+    })
+    void actionOnTheClusterIsLoggedBeforeAndAfter(String path, String action) throws Throwable {
+        String line = action + " by \"127.0.0.1\": ";
+        assertThat(auditOf(() -> cluster.send(1, "POST " + path, "")))
+                .hasSize(2)
+                .startsWith(line + "requested")
+                .allMatch(entry -> entry.startsWith(line));
     }
 
     @ParameterizedTest

@@ -2,6 +2,10 @@ package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.server.admin.BackupRoute;
+import io.zab.server.admin.LeaderRoute;
+import io.zab.server.admin.MembersRoute;
+import io.zab.server.admin.ReplicasRoute;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.http.HttpServer;
@@ -13,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +51,11 @@ public final class ServedCluster implements AutoCloseable {
             RecipeRoutes recipes =
                     new RecipeRoutes(cluster.node(id), cluster.get(id).zab(), ownership);
             HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            server.serve(
-                    recipes.or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
+            server.serve(recipes.or(new LeaderRoute(cluster.node(id)))
+                    .or(new MembersRoute(cluster.node(id), true))
+                    .or(new ReplicasRoute(cluster.node(id)))
+                    .or(BackupRoute.of(cluster.node(id), Path.of("target")))
+                    .or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
             routes.add(recipes);
             servers.add(server);
         }

@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.console;
 
+import static io.zab.recipes.internal.console.Audit.cause;
+
 import io.zab.Codec;
-import io.zab.NotAppliedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
@@ -18,12 +19,9 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The changes that one operator makes. Each is logged with its outcome, and without values. Thread-safe. */
 public final class Operations {
@@ -32,8 +30,6 @@ public final class Operations {
 
     /** The prefix of the keys in which the server records the locks of its HTTP clients. */
     public static final String LOCK_MARKERS = ".locks/";
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.audit");
 
     private final Engine engine;
     private final ConfigStore config;
@@ -201,25 +197,6 @@ public final class Operations {
     // ---- The log
 
     private <T> CompletableFuture<T> logged(String action, String name, CompletableFuture<T> result) {
-        return result.whenComplete((value, failure) -> LOG.info(
-                "{} {} by {}: {}",
-                action,
-                Checks.quote(name, Limits.NAME_BYTES),
-                Checks.quote(actor, Limits.NAME_BYTES),
-                outcome(value, failure)));
-    }
-
-    private static String outcome(@Nullable Object result, @Nullable Throwable failure) {
-        if (failure == null) {
-            return Boolean.FALSE.equals(result) ? "not applied" : "done";
-        }
-        Throwable cause = cause(failure);
-        return cause instanceof RefusedException || cause instanceof NotAppliedException
-                ? "not applied"
-                : "outcome unknown";
-    }
-
-    private static Throwable cause(Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return new Audit(actor).logOutcome(action + " " + Checks.quote(name, Limits.NAME_BYTES), result);
     }
 }

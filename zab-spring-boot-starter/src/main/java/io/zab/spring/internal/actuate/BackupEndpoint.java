@@ -1,6 +1,7 @@
 package io.zab.spring.internal.actuate;
 
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -40,11 +42,11 @@ public final class BackupEndpoint {
 
     /** Writes a backup, and returns its file and zxid. */
     @WriteOperation
-    public WebEndpointResponse<Map<String, Object>> backup(@Nullable Duration timeout) {
-        return responses.await(timeout, this::write);
+    public WebEndpointResponse<Map<String, Object>> backup(SecurityContext security, @Nullable Duration timeout) {
+        return responses.await(timeout, deadline -> write(security, deadline));
     }
 
-    private CompletableFuture<Map<String, Object>> write(Duration deadline) {
+    private CompletableFuture<Map<String, Object>> write(SecurityContext security, Duration deadline) {
         if (directory == null) {
             return CompletableFuture.failedFuture(
                     new IOException(DIRECTORY + " is missing. Set it to the directory for backups"));
@@ -57,7 +59,7 @@ public final class BackupEndpoint {
         // Several requests and several nodes may write to the directory within one second.
         String unique = UUID.randomUUID().toString().substring(0, 8);
         Path file = directory.toAbsolutePath().resolve("zab-" + TIME.format(Instant.now()) + "-" + unique + ".backup");
-        return node.admin()
+        return new ClusterOperations(node, Responses.actor(security))
                 .backup(file, deadline)
                 .thenApply(zxid -> Map.of("file", file.toString(), "zxid", zxid.toString()));
     }

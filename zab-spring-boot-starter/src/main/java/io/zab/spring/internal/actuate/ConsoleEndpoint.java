@@ -6,7 +6,6 @@ import io.zab.recipes.internal.console.Operations;
 import io.zab.recipes.internal.console.OperatorAction;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -83,8 +82,7 @@ public final class ConsoleEndpoint {
         if (denial != null) {
             return new WebEndpointResponse<>(Map.of("error", denial), FORBIDDEN);
         }
-        Principal user = security.getPrincipal();
-        Operations operations = new Operations(zab, (user == null ? "anonymous" : user.getName()) + " at Actuator");
+        Operations operations = new Operations(zab, Responses.actor(security));
         String target = Objects.toString(name, "");
         return responses.await(
                 null,

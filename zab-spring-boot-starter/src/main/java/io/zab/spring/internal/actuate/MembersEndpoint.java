@@ -6,20 +6,23 @@ import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
 
-/** Lists the members, and changes the voters if the application grants unrestricted access. */
+/** Lists the members, and changes the cluster if the application grants unrestricted access. */
 @WebEndpoint(id = "zab", defaultAccess = Access.READ_ONLY)
 public final class MembersEndpoint {
     /** The property that must itself grant changes. A default for all endpoints may be older than this endpoint. */
@@ -49,13 +52,13 @@ public final class MembersEndpoint {
     /** Changes the voters. Actuator 3.5 needs Spring's own annotation on an optional parameter. */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> changeVoters(
+            SecurityContext security,
             @Nullable List<String> add,
             @Nullable List<String> remove,
             @Nullable Boolean settingsUpdated,
             @Nullable Duration timeout) {
         if (!mayChange) {
-            return new WebEndpointResponse<>(
-                    Map.of("error", "Voter changes are not allowed. Set " + ACCESS + "=unrestricted"), FORBIDDEN);
+            return forbidden("Voter changes");
         }
         return responses.await(timeout, deadline -> {
             VoterChange change = VoterChange.create().add(ids("add", add)).remove(ids("remove", remove));
@@ -63,9 +66,39 @@ public final class MembersEndpoint {
                 throw new IllegalArgumentException(
                         "The request names no voter. Send ids in \"add\" or \"remove\", such as {\"add\":\"4,5\"}");
             }
-            return admin.change(Boolean.TRUE.equals(settingsUpdated) ? change.settingsUpdated() : change, deadline)
-                    .thenApply(this::describe);
+            return new ClusterOperations(node, Responses.actor(security))
+                    .changeVoters(Boolean.TRUE.equals(settingsUpdated) ? change.settingsUpdated() : change, deadline)
+                    .thenApply(changed -> {
+                        Map<String, Object> body = describe(changed.members());
+                        body.put("alreadyVoters", values(changed.alreadyVoters()));
+                        body.put("notVoters", values(changed.notVoters()));
+                        return body;
+                    });
         });
+    }
+
+    /** Performs the action that the path names. */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> perform(
+            SecurityContext security, @Selector String action, @Nullable Integer to, @Nullable Duration timeout) {
+        if (!mayChange) {
+            return forbidden("Actions");
+        }
+        ClusterOperations operations = new ClusterOperations(node, Responses.actor(security));
+        return responses.await(timeout, deadline -> switch (action) {
+            case "leader" ->
+                operations.transfer(to == null ? null : PeerId.of(to), deadline).thenApply(leader -> {
+                    Map<String, Object> body = members();
+                    leader.ifPresent(id -> body.put("leader", id.value()));
+                    return body;
+                });
+            default -> throw new IllegalArgumentException("There is no action \"" + action + "\". Use leader");
+        });
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> forbidden(String what) {
+        return new WebEndpointResponse<>(
+                Map.of("error", what + " are not allowed. Set " + ACCESS + "=unrestricted"), FORBIDDEN);
     }
 
     private static int[] ids(String parameter, @Nullable List<String> ids) {
@@ -100,7 +133,7 @@ public final class MembersEndpoint {
         return body;
     }
 
-    private static List<Integer> values(Set<PeerId> ids) {
+    private static List<Integer> values(Collection<PeerId> ids) {
         return ids.stream().map(PeerId::value).toList();
     }
 }

@@ -1,14 +1,15 @@
 package io.zab.spring.internal.actuate;
 
 import io.zab.PeerId;
-import io.zab.ReplicaComparison;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.embedded.internal.admin.ClusterOperations.Compared;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -34,32 +35,38 @@ public final class ReplicasEndpoint {
     /** Compares the replicas, after copying the state of node {@code from} to node {@code repair} if these are given. */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> compare(
-            @Nullable Integer repair, @Nullable Integer from, @Nullable Boolean force, @Nullable Duration timeout) {
+            SecurityContext security,
+            @Nullable Integer repair,
+            @Nullable Integer from,
+            @Nullable Boolean force,
+            @Nullable Duration timeout) {
         if (repair != null && !mayRepair) {
             return new WebEndpointResponse<>(Map.of("error", "A repair needs " + ACCESS + "=unrestricted"), 403);
         }
         return responses.await(
                 timeout,
-                deadline -> start(repair, from, Boolean.TRUE.equals(force), deadline)
-                        .thenApply(result ->
-                                Map.of("differences", result.differences().size(), "summary", summary(result, from))));
+                deadline -> start(
+                                new ClusterOperations(node, Responses.actor(security)),
+                                repair,
+                                from,
+                                Boolean.TRUE.equals(force),
+                                deadline)
+                        .thenApply(compared -> Map.of(
+                                "differences", compared.result().differences().size(), "summary", compared.summary())));
     }
 
-    private CompletableFuture<ReplicaComparison> start(
-            @Nullable Integer repair, @Nullable Integer from, boolean force, Duration deadline) {
+    private static CompletableFuture<Compared> start(
+            ClusterOperations operations,
+            @Nullable Integer repair,
+            @Nullable Integer from,
+            boolean force,
+            Duration deadline) {
         if (repair == null && from == null) {
-            return node.admin().compareReplicas(deadline);
+            return operations.compare(deadline);
         }
         if (repair == null || from == null) {
             throw new IllegalArgumentException("A repair needs two node ids, as in {\"repair\": 3, \"from\": 1}");
         }
-        return force
-                ? node.admin().forceRepair(PeerId.of(repair), PeerId.of(from), deadline)
-                : node.admin().repair(PeerId.of(repair), PeerId.of(from), deadline);
-    }
-
-    private static String summary(ReplicaComparison result, @Nullable Integer from) {
-        List<PeerId> remaining = from == null ? List.of() : result.differingFrom(PeerId.of(from));
-        return result + (remaining.isEmpty() ? "" : "; still to repair: " + remaining);
+        return operations.repair(PeerId.of(repair), PeerId.of(from), force, deadline);
     }
 }

@@ -2,7 +2,9 @@ package io.zab.spring.internal.actuate;
 
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
+import io.zab.ResultLostException;
 import io.zab.recipes.internal.console.RefusedException;
+import java.security.Principal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /** Maps the outcome of an operation to a response. It carries the reason, which Spring Boot's error page hides. */
@@ -19,6 +22,12 @@ record Responses(UnaryOperator<String> wording) {
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
+
+    /** Names the caller for the audit log. */
+    static String actor(SecurityContext security) {
+        Principal user = security.getPrincipal();
+        return (user == null ? "anonymous" : user.getName()) + " at Actuator";
+    }
 
     /** Starts an operation with a deadline, and waits for it. */
     WebEndpointResponse<Map<String, Object>> await(
@@ -36,7 +45,8 @@ record Responses(UnaryOperator<String> wording) {
             if (cause instanceof RefusedException refused) {
                 return error(cause, refused.status());
             }
-            return error(cause, cause instanceof OutcomeUnknownException ? GATEWAY_TIMEOUT : CONFLICT);
+            boolean mayBeApplied = cause instanceof OutcomeUnknownException || cause instanceof ResultLostException;
+            return error(cause, mayBeApplied ? GATEWAY_TIMEOUT : CONFLICT);
         }
     }
 
