@@ -6,15 +6,17 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.zookeeper.ZookeeperCommand;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command line. Tables go to standard output and progress to standard error. */
@@ -61,6 +63,9 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
 
+    @Mixin
+    NetworkDelay delay = new NetworkDelay();
+
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
@@ -84,27 +89,19 @@ public final class Main implements Callable<Integer> {
         Timing timing = new Timing(
                 Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
         Options.positive(commandLine, "--repetitions", repetitions);
+        delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
-        PrintWriter errors = commandLine.getErr();
-        Runner runner = new Runner(data, systems, timing, repetitions, errors);
+        Runner runner = new Runner(commandLine.getErr());
+        RecipeSuite suite = new RecipeSuite(data, systems, timing, repetitions, runner);
         Report report = new Report();
-        int status = 0;
         for (Row row : rows.isEmpty() ? List.of(Row.values()) : rows) {
-            try {
-                runner.run(row.comparisons(), report);
-            } catch (Exception e) {
-                errors.println(
-                        "Row " + row + " failed and is left out. Run java with -Dlog=WARN to see the servers' logs.");
-                e.printStackTrace(errors);
-                errors.flush();
-                status = 1;
-            }
+            runner.attempt("Row " + row, () -> suite.run(row.comparisons(), report));
         }
         commandLine
                 .getOut()
                 .printf(
                         "%s; --seconds %s --warmup %s --repetitions %d%n%s",
                         data.describeMachine(), seconds, warmup, repetitions, report.markdown());
-        return status;
+        return runner.status();
     }
 }

@@ -4,6 +4,7 @@ import static io.zab.benchmarks.support.Figures.median;
 import static io.zab.benchmarks.support.Figures.number;
 
 import io.zab.benchmarks.load.Sample;
+import io.zab.benchmarks.support.MarkdownTable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -11,22 +12,14 @@ import java.util.stream.IntStream;
 
 /** Formats results as Markdown tables. Each figure is the median of the repetitions. */
 final class Report {
-    private static final String SPEED_HEADER = """
-            | Operation | zab, per second | p50, ms | p99, ms | Curator, per second | p50, ms | p99, ms | Ratio (range) | Target | Met |
-            |---|--:|--:|--:|--:|--:|--:|--:|--:|---|
-            """;
-    private static final String SCALING_HEADER = """
-            | Operation and sizes | Small, per second | p50, ms | p99, ms | Large, per second | p50, ms | p99, ms | Cost ratio (range) | Target |
-            |---|--:|--:|--:|--:|--:|--:|--:|--:|
-            """;
-    private static final String OVERHEAD_HEADER = """
-            | Operation | Recipe, per second | p50, ms | p99, ms | Bare log, per second | p50, ms | p99, ms | Share (range) | Target | Met |
-            |---|--:|--:|--:|--:|--:|--:|--:|--:|---|
-            """;
+    private final MarkdownTable speed = table("Operation", "zab", "Curator", "Ratio (range) | Target | Met");
+    private final MarkdownTable overhead = table("Operation", "Recipe", "Bare log", "Share (range) | Target | Met");
+    private final MarkdownTable scaling = table("Operation and sizes", "Small", "Large", "Cost ratio (range) | Target");
 
-    private final StringBuilder speed = new StringBuilder();
-    private final StringBuilder overhead = new StringBuilder();
-    private final StringBuilder scaling = new StringBuilder();
+    private static MarkdownTable table(String label, String first, String second, String verdict) {
+        String figures = ", per second | p50, ms | p99, ms";
+        return new MarkdownTable(1, String.join(" | ", label, first + figures, second + figures, verdict));
+    }
 
     /**
      * Adds a line. Both lists have one sample per repetition, in the same order. The list of a system that was not
@@ -37,17 +30,17 @@ final class Report {
             return;
         }
         Comparison.Kind kind = comparison.kind();
-        String line = "| " + comparison.label() + " | " + cells(kind, first) + " | " + cells(kind, second) + " | ";
-        StringBuilder table = kind == Comparison.Kind.OVERHEAD ? overhead : speed;
+        String line = String.join(" | ", comparison.label(), cells(kind, first), cells(kind, second));
+        MarkdownTable table = kind == Comparison.Kind.OVERHEAD ? overhead : speed;
         String target = number(comparison.target());
         if (kind.isScaling()) {
             String bound = comparison.target() > 1 ? "at most " : "about ";
-            scaling.append(line + ratioWithRange(first, second) + " | " + bound + target + " |\n");
+            scaling.add(line, ratioWithRange(first, second), bound + target);
         } else if (first.isEmpty() || second.isEmpty()) {
-            table.append(line + "- | " + target + " | - |\n");
+            table.add(line, "-", target, "-");
         } else {
             String met = ratio(first, second) >= comparison.target() ? "yes" : "no";
-            table.append(line + ratioWithRange(first, second) + " | " + target + " | " + met + " |\n");
+            table.add(line, ratioWithRange(first, second), target, met);
         }
     }
 
@@ -83,8 +76,6 @@ final class Report {
     }
 
     String markdown() {
-        return (speed.isEmpty() ? "" : "\n" + SPEED_HEADER + speed)
-                + (overhead.isEmpty() ? "" : "\n" + OVERHEAD_HEADER + overhead)
-                + (scaling.isEmpty() ? "" : "\n" + SCALING_HEADER + scaling);
+        return speed.toString() + overhead + scaling;
     }
 }

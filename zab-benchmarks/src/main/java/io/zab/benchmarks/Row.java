@@ -22,6 +22,7 @@ import java.util.Locale;
 /** The benchmarks that the command line can select, with their parameters and targets. */
 enum Row {
     LOCK,
+    FOLLOWER,
     CONTENDED,
     LOCKS,
     QUEUE,
@@ -51,6 +52,7 @@ enum Row {
     List<Comparison> comparisons() {
         return switch (this) {
             case LOCK -> List.of(againstCurator("Uncontended lock and unlock", 1.5, Locks::uncontended));
+            case FOLLOWER -> List.of(againstCurator("Lock and unlock at a follower", 1.5, Locks::atFollower));
             case CONTENDED ->
                 List.of(againstCurator(
                         "One lock, 16 contenders", 3, (cluster, timing) -> Locks.contended(cluster, 16, timing)));

@@ -1,6 +1,7 @@
 package io.zab.benchmarks.cluster;
 
 import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.NetworkDelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntUnaryOperator;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
@@ -63,7 +65,11 @@ public final class EnsembleServer extends QuorumPeerMain {
                 "maxSessionTimeout",
                 Waits.LIMIT.toMillis()));
         for (int i = 0; i < ports.size() / 3; i++) {
-            settings.put("server." + (i + 1), Loopback.HOST + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
+            IntUnaryOperator port = i == index ? NetworkDelay::bindPort : IntUnaryOperator.identity();
+            settings.put(
+                    "server." + (i + 1),
+                    Loopback.HOST + ":" + port.applyAsInt(ports.get(3 * i + 1)) + ":"
+                            + port.applyAsInt(ports.get(3 * i + 2)));
         }
         settings.putAll(keys);
         QuorumPeerConfig config = new QuorumPeerConfig();

@@ -25,7 +25,7 @@ public final class LogCluster implements AutoCloseable {
         try {
             String peers = ZabMember.freePeers();
             for (int id = 1; id <= Cluster.NODES; id++) {
-                NettyTransport transport = NettyTransport.plaintext();
+                NettyTransport transport = ZabMember.transport(id, peers);
                 cluster.transports.add(transport);
                 WriteCounter counter = new WriteCounter();
                 ZabNode node = ZabMember.builder(id, peers, directory, transport)

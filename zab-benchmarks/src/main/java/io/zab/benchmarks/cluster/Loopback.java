@@ -1,5 +1,6 @@
 package io.zab.benchmarks.cluster;
 
+import io.zab.benchmarks.support.NetworkDelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +25,7 @@ public final class Loopback {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX - count);
             List<Integer> ports = IntStream.range(first, first + count).boxed().toList();
-            if (ports.stream().allMatch(Loopback::isFree)) {
+            if (ports.stream().allMatch(port -> isFree(port) && isFree(port + NetworkDelay.PORT_OFFSET))) {
                 return ports;
             }
         }

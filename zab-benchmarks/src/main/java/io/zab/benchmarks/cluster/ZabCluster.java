@@ -45,6 +45,7 @@ public final class ZabCluster implements Cluster {
             for (int id = 1; id <= NODES; id++) {
                 int voter = id;
                 cluster.members.add(new ZabMember(
+                        ZabMember.transport(voter, peers),
                         transport -> setup.apply(ZabMember.builder(voter, peers, directory, transport)),
                         CoordinationOptions.defaults()));
             }

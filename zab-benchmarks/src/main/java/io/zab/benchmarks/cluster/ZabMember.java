@@ -5,6 +5,7 @@ import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
@@ -23,16 +24,22 @@ import org.jspecify.annotations.Nullable;
 public final class ZabMember implements AutoCloseable {
     private static final String CLUSTER = "benchmark";
 
-    private final NettyTransport transport = NettyTransport.plaintext();
+    private final NettyTransport transport;
     private final Coordination recipes;
     private final ZabNode node;
 
     /** Starts the node with this id, from 1, in a subdirectory of {@code directory}. */
     public ZabMember(int id, String peers, Path directory, CoordinationOptions options) {
-        this(transport -> builder(id, peers, directory, transport), options);
+        this(transport(id, peers), transport -> builder(id, peers, directory, transport), options);
     }
 
     ZabMember(Function<NettyTransport, ZabNodeBuilder> settings, CoordinationOptions options) {
+        this(NettyTransport.plaintext(), settings, options);
+    }
+
+    ZabMember(
+            NettyTransport transport, Function<NettyTransport, ZabNodeBuilder> settings, CoordinationOptions options) {
+        this.transport = transport;
         recipes = Coordination.create(options);
         try {
             node = settings.apply(transport).mount(recipes.mount()).start();
@@ -62,6 +69,18 @@ public final class ZabMember implements AutoCloseable {
                 .peers(peers)
                 .dataDir(directory.resolve("zab-" + id))
                 .transport(transport);
+    }
+
+    /** Returns the transport of a voter, which listens behind the {@link NetworkDelay}. */
+    static NettyTransport transport(int id, String peers) {
+        String address = peers.split(",", -1)[id - 1];
+        return listeningAt(Integer.parseInt(address.substring(address.indexOf(':') + 1)))
+                .build();
+    }
+
+    /** Returns the settings of a transport that other nodes reach at this port. */
+    public static NettyTransport.Builder listeningAt(int port) {
+        return NettyTransport.builder().bindPort(NetworkDelay.bindPort(port));
     }
 
     /** Returns a list of three peers on free loopback ports. */

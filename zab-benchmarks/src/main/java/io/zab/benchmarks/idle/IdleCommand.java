@@ -5,6 +5,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,21 +61,15 @@ public final class IdleCommand implements Callable<Integer> {
             throw new ParameterException(commandLine, "This system has no /proc/self/schedstat. Run on Linux");
         }
         DataDirectory data = new DataDirectory(commandLine, directory);
-        commandLine
-                .getOut()
-                .printf(
-                        "%s; --seconds %s --warmup %s%n%n"
-                                + "| Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM |%n"
-                                + "|---|---|---|---|---|%n%s%s",
-                        data.describeMachine(),
-                        seconds,
-                        warmup,
-                        data.inSubdirectory(root -> run(1, "", root, timing)),
-                        data.inSubdirectory(root -> run(3, ZabMember.freePeers(), root, timing)));
+        MarkdownTable table =
+                new MarkdownTable(2, "Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM");
+        data.inSubdirectory(root -> run(1, "", root, timing)).forEach(table::add);
+        data.inSubdirectory(root -> run(3, ZabMember.freePeers(), root, timing)).forEach(table::add);
+        commandLine.getOut().printf("%s; --seconds %s --warmup %s%n%s", data.describeMachine(), seconds, warmup, table);
         return 0;
     }
 
-    private static String run(int count, String peers, Path root, Timing timing) throws Exception {
+    private static List<String> run(int count, String peers, Path root, Timing timing) throws Exception {
         List<ChildJvm> nodes = new ArrayList<>();
         try {
             for (int id = 1; id <= count; id++) {
@@ -82,15 +77,15 @@ public final class IdleCommand implements Callable<Integer> {
                 nodes.add(new ChildJvm(List.of(), IdleNode.class, List.of(String.valueOf(id), data, peers)));
             }
             awaitReplies(nodes);
-            StringBuilder rows = new StringBuilder();
+            List<String> rows = new ArrayList<>();
             for (String recipes : List.of("unused", "in use")) {
-                rows.append(measure(nodes, recipes, timing));
+                rows.add(measure(nodes, recipes, timing));
                 for (ChildJvm node : nodes) {
                     node.send("next");
                 }
                 awaitReplies(nodes);
             }
-            return rows.toString();
+            return rows;
         } finally {
             nodes.forEach(ChildJvm::close);
         }
@@ -114,7 +109,7 @@ public final class IdleCommand implements Callable<Integer> {
         Usage used = Usage.between(before, Usage.ofThreads(processes));
         return String.format(
                 Locale.ROOT,
-                "| %d | %s | %.1f | %.2f%% | %.2f%% |%n",
+                "%d | %s | %.1f | %.2f%% | %.2f%%",
                 nodes.size(),
                 recipes,
                 1e9 * used.wakeUps() / nodeNanos,

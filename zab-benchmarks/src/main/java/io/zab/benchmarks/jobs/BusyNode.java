@@ -26,9 +26,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** One measurement of a job of every second and a lock, on a node whose writers never wait for their results. */
 final class BusyNode {
-    static final String HEADER = """
-            | Node | Writers | Bytes | Writes/s | Runs started | Latest start, ms | Locks granted | Slowest lock, ms | Sessions lost |
-            |---|---|---|---|---|---|---|---|---|""";
+    static final String HEADER = "Node | Writers | Bytes | Writes/s | Runs started | Latest start, ms | Locks granted"
+            + " | Slowest lock, ms | Sessions lost";
 
     private static final int KEYS = 64;
     private static final long LOCK_PAUSE_MILLIS = 100;
@@ -86,7 +85,7 @@ final class BusyNode {
                     .summaryStatistics();
             return String.format(
                             Locale.ROOT,
-                            "| %s | %s | %,d | %,.0f | %d of %d | %,d | %d of %d | %,d | %d |",
+                            "%s | %s | %,d | %,.0f | %d of %d | %,d | %d of %d | %,d | %d",
                             place,
                             writer,
                             payload.length,

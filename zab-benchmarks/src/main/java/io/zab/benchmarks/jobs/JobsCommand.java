@@ -2,7 +2,9 @@ package io.zab.benchmarks.jobs;
 
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
+import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,43 +76,48 @@ public final class JobsCommand implements Callable<Integer> {
         DataDirectory data = new DataDirectory(commandLine, directory);
         PrintWriter out = commandLine.getOut();
         out.println(data.describeMachine());
+        Runner runner = new Runner(commandLine.getErr());
         if (rows.contains(Row.BUSY)) {
-            measureBusy(data, out);
+            measureBusy(data, out, runner);
         }
         if (rows.contains(Row.MANY)) {
             measureMany(data, out);
         }
-        return 0;
+        return runner.status();
     }
 
-    private void measureBusy(DataDirectory data, PrintWriter out) throws Exception {
-        out.printf("%n%s%n", BusyNode.HEADER);
+    private void measureBusy(DataDirectory data, PrintWriter out, Runner runner) {
+        MarkdownTable table = new MarkdownTable(2, BusyNode.HEADER);
         for (BusyNode.Place place : places) {
             for (BusyNode.Writer writer : writers) {
                 for (int bytes : sizes) {
-                    String line = data.inSubdirectory(path -> new BusyNode(place, writer, bytes).measure(path, runs));
-                    out.println(line);
+                    String name = place + ", " + writer + ", " + bytes + " bytes";
+                    runner.log(name, "starting");
+                    BusyNode node = new BusyNode(place, writer, bytes);
+                    runner.attempt(
+                            name, () -> table.add(data.<String>inSubdirectory(path -> node.measure(path, runs))));
                 }
             }
         }
+        out.printf("%s", table);
     }
 
     private void measureMany(DataDirectory data, PrintWriter out) throws Exception {
         ManyJobs.Result cold = data.inSubdirectory(path -> ManyJobs.measure(path, 10 * jobs));
-        out.printf(
-                "%n| Jobs | Register, ms | Its CPU time, ms | Run, ms | Stop, ms | Sessions lost |%n|---|---|---|---|---|---|%n");
-        out.println(line(Figures.number(10.0 * jobs) + ", warm-up", List.of(cold)));
+        MarkdownTable table =
+                new MarkdownTable(1, "Jobs | Register, ms | Its CPU time, ms | Run, ms | Stop, ms | Sessions lost");
+        table.add(line(Figures.number(10.0 * jobs) + ", warm-up", List.of(cold)));
         List<ManyJobs.Result> small = new ArrayList<>();
         List<ManyJobs.Result> large = new ArrayList<>();
         for (int i = 0; i < repetitions; i++) {
             large.add(data.inSubdirectory(path -> ManyJobs.measure(path, 10 * jobs)));
             small.add(data.inSubdirectory(path -> ManyJobs.measure(path, jobs)));
         }
-        out.println(line(Figures.number(jobs), small));
-        out.println(line(Figures.number(10.0 * jobs), large));
+        table.add(line(Figures.number(jobs), small));
+        table.add(line(Figures.number(10.0 * jobs), large));
         double ratio =
                 Figures.median(large, ManyJobs.Result::register) / Figures.median(small, ManyJobs.Result::register);
-        out.printf("%nTen times the jobs take %s times as long to register.%n", Figures.number(ratio));
+        out.printf("%s%nTen times the jobs take %s times as long to register.%n", table, Figures.number(ratio));
     }
 
     private static String line(String label, List<ManyJobs.Result> results) {
@@ -120,6 +127,6 @@ public final class JobsCommand implements Callable<Integer> {
                 .map(time -> Figures.number(Figures.median(results, time)))
                 .toList();
         long lost = results.stream().mapToLong(ManyJobs.Result::lostSessions).sum();
-        return "| " + label + " | " + String.join(" | ", cells) + " | " + lost + " |";
+        return label + " | " + String.join(" | ", cells) + " | " + lost;
     }
 }

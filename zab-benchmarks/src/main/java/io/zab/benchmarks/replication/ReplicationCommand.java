@@ -2,6 +2,7 @@ package io.zab.benchmarks.replication;
 
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.voter.Product;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -79,6 +81,9 @@ public final class ReplicationCommand implements Callable<Integer> {
             description = "An option for every measured JVM, after -Xms1g -Xmx2g. May be repeated.")
     private List<String> jvmOptions = new ArrayList<>();
 
+    @Mixin
+    NetworkDelay delay = new NetworkDelay();
+
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
@@ -113,7 +118,6 @@ public final class ReplicationCommand implements Callable<Integer> {
         List<Result> results = sources.isEmpty() ? measure(commandLine) : load(commandLine);
         PrintWriter out = commandLine.getOut();
         results.stream().map(Result::setup).distinct().forEach(out::println);
-        out.println();
         out.print(Table.markdown(results));
         out.flush();
         Files.writeString(chart, Chart.svg(results));
@@ -135,10 +139,11 @@ public final class ReplicationCommand implements Callable<Integer> {
             throw new ParameterException(
                     commandLine, "--rows " + rows + " measures only zab, but --systems is " + systems + ". Add zab");
         }
+        delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
         prepareOutput(commandLine, "--results", resultFile);
         prepareChart(commandLine, List.of(resultFile));
-        return new PlanRunner(plan, data, resultFile, timeline, commandLine.getErr()).run();
+        return new ReplicationSuite(plan, data, resultFile, timeline, commandLine.getErr()).run();
     }
 
     private List<Result> load(CommandLine commandLine) throws IOException {

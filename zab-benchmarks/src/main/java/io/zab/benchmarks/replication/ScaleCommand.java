@@ -3,6 +3,7 @@ package io.zab.benchmarks.replication;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,9 +100,10 @@ public final class ScaleCommand implements Callable<Integer> {
         List<String> options = Stream.concat(HEAP.stream(), jvmOptions.stream()).toList();
         PrintWriter progress = commandLine.getErr();
         List<ScaleRun.Result> results = new ArrayList<>();
+        Runner runner = new Runner(progress);
         for (int count : counts) {
-            progress.printf("Measuring three voters with %d observers%n", count);
-            try {
+            runner.log(count + " observers", "starting");
+            runner.attempt(count + " observers", () -> {
                 ScaleRun.Result result =
                         data.inSubdirectory(path -> observerData.inSubdirectory(observerPath -> ScaleRun.measure(
                                 count,
@@ -114,16 +116,12 @@ public final class ScaleCommand implements Callable<Integer> {
                 if (timeline) {
                     result.kills().forEach(kill -> kill.timeline().forEach(progress::println));
                 }
-            } catch (Exception e) {
-                progress.println("That failed and is left out. Run java with -Dlog=WARN to see the nodes' logs.");
-                e.printStackTrace(progress);
-                progress.flush();
-            }
+            });
         }
         commandLine
                 .getOut()
                 .printf(
-                        "%s; %s; --warmup %s --seconds %s --kills %d%s%s%n%n%s",
+                        "%s; %s; --warmup %s --seconds %s --kills %d%s%s%n%s",
                         data.describeMachine(),
                         String.join(" ", options),
                         warmup,
@@ -132,6 +130,6 @@ public final class ScaleCommand implements Callable<Integer> {
                         observerCores == null ? "" : " --observer-cores " + observerCores,
                         observerDirectory == null ? "" : " --observer-dir " + observerDirectory,
                         ScaleTable.markdown(results));
-        return results.size() == counts.size() ? 0 : 1;
+        return runner.status();
     }
 }

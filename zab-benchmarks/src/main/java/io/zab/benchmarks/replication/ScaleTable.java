@@ -3,6 +3,7 @@ package io.zab.benchmarks.replication;
 import static io.zab.benchmarks.support.Figures.median;
 import static io.zab.benchmarks.support.Figures.number;
 
+import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.voter.Throughput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,22 +11,20 @@ import org.jspecify.annotations.Nullable;
 /** Formats the results of the {@code scale} command as a Markdown table. */
 final class ScaleTable {
     private static final String HEADER = """
-            | Observers | Leader CPU per write, 1 in flight, &micro;s | The same, %1$d in flight | \
+            Observers | Leader CPU per write, 1 in flight, &micro;s | The same, %1$d in flight | \
             Writes per second, %1$d in flight (p99.9, ms) | The same, one observer stalled | Catch-up, ms | \
-            Failover, ms (maximum) | Errors |
-            |--:|--:|--:|--:|--:|--:|--:|--:|
-            """.formatted(ScaleRun.IN_FLIGHT);
+            Failover, ms (maximum) | Errors""".formatted(ScaleRun.IN_FLIGHT);
 
     private ScaleTable() {}
 
     static String markdown(List<ScaleRun.Result> results) {
-        StringBuilder table = new StringBuilder(HEADER);
+        MarkdownTable table = new MarkdownTable(0, HEADER);
         for (ScaleRun.Result result : results) {
             double slowest = result.kills().stream()
                     .mapToDouble(LeaderKills.Kill::millis)
                     .max()
                     .orElseThrow();
-            List<String> cells = List.of(
+            table.add(
                     String.valueOf(result.observers()),
                     number(result.single().cpuMicros()),
                     number(result.loaded().cpuMicros()),
@@ -34,7 +33,6 @@ final class ScaleTable {
                     result.observers() == 0 ? "-" : number(result.catchUpMillis()),
                     number(median(result.kills(), LeaderKills.Kill::millis)) + " (" + number(slowest) + ")",
                     String.valueOf(errors(result)));
-            table.append("| ").append(String.join(" | ", cells)).append(" |\n");
         }
         return table.toString();
     }

@@ -2,6 +2,7 @@ package io.zab.benchmarks.replication;
 
 import static io.zab.benchmarks.support.Figures.number;
 
+import io.zab.benchmarks.support.MarkdownTable;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
@@ -10,19 +11,17 @@ import java.util.OptionalDouble;
 /** Formats results as one Markdown table. */
 final class Table {
     private static final String HEADER = """
-            | Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | \
-            CPU per request, &micro;s | Runs | Errors | Ratio to the best peer | Share of the disk's limit |
-            |---|---|--:|--:|--:|--:|--:|--:|--:|--:|
-            """;
+            Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | \
+            CPU per request, &micro;s | Runs | Errors | Ratio to the best peer | Share of the disk's limit""";
 
     private Table() {}
 
     static String markdown(List<Result> results) {
-        StringBuilder table = new StringBuilder(HEADER);
+        MarkdownTable table = new MarkdownTable(2, HEADER);
         for (List<Summary> row : Summary.byRow(results)) {
             for (Summary summary : row) {
                 OptionalDouble ratio = summary.ratioToBestPeer(row);
-                List<String> cells = List.of(
+                table.add(
                         summary.equals(row.get(0)) ? label(summary) : "",
                         summary.system().label() + (summary.isWeakerRead() ? " (not strictly linearizable)" : ""),
                         figures(summary),
@@ -30,7 +29,6 @@ final class Table {
                         errors(summary),
                         ratio.isPresent() ? String.format(Locale.ROOT, "**%.2f**", ratio.getAsDouble()) : "",
                         summary.diskShare().map(Table::share).orElse(""));
-                table.append("| ").append(String.join(" | ", cells)).append(" |\n");
             }
         }
         return table.toString();

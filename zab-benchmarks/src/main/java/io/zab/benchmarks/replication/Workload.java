@@ -13,12 +13,14 @@ enum Workload {
     LARGE("16 x 64 KiB", 16, 64 * 1024),
     THREE_JVMS("256 x 1 KiB, three JVMs", 256, 1024),
     FIVE_VOTERS("256 x 1 KiB, five voters", 256, 1024),
+    FOLLOWER_W1("1 x 1 KiB, at a follower", 1, 1024),
     FOLLOWER("256 x 1 KiB, at a follower", 256, 1024),
     @SerializedName("LOCAL_READS")
     READS("256 local reads", 256, 0),
     /** In older result files, {@code READS} names this row. */
     @SerializedName(value = "LINEARIZABLE_READS", alternate = "READS")
     LINEARIZABLE_READS("256 linearizable reads", 256, 0),
+    READ_BESIDE_WRITES("1 linearizable read beside writes", 1, 0),
     FAILOVER("Failover after kill -9", 1, 1024);
 
     private final String label;
@@ -51,7 +53,11 @@ enum Workload {
 
     /** Returns whether a system takes part in this row. Neither peer has a read that a quorum confirms. */
     boolean includes(Product system) {
-        return this != LINEARIZABLE_READS || !system.isPeer();
+        return !isLinearizable() || !system.isPeer();
+    }
+
+    boolean isLinearizable() {
+        return this == LINEARIZABLE_READS || this == READ_BESIDE_WRITES;
     }
 
     int voters() {

@@ -44,6 +44,7 @@ public final class ChildJvm implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 // Otherwise a killed JVM leaves a file in the temporary directory.
                 "-XX:-UsePerfData",
+                "-D" + NetworkDelay.PROPERTY + "=" + NetworkDelay.oneWayNanos(),
                 "-Dlog=" + System.getProperty("log", "OFF")));
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass.getName()));

@@ -47,10 +47,12 @@ public final class DataDirectory {
         }
     }
 
-    /** Describes the cores, the JDK and this directory's file system. */
+    /** Describes the cores, the JDK, this directory's file system and any network delay. */
     public String describeMachine() {
+        long delay = NetworkDelay.oneWayNanos();
         return Runtime.getRuntime().availableProcessors() + " cores, JDK "
-                + Runtime.version().feature() + ", " + fileSystem;
+                + Runtime.version().feature() + ", " + fileSystem
+                + (delay == 0 ? "" : "; --round-trip " + Figures.number(2 * delay / 1e6));
     }
 
     /** Runs a task in a new subdirectory, and deletes the subdirectory afterwards. */

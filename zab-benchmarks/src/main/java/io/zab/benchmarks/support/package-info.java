@@ -1,4 +1,4 @@
-/** What the commands share: child processes, data directories, option checks and number formats. */
+/** What the commands share: the runner, tables, child processes, data directories, options and the network delay. */
 @NullMarked
 package io.zab.benchmarks.support;
 

@@ -1,6 +1,7 @@
 package io.zab.benchmarks.voter;
 
 import io.zab.benchmarks.cluster.Loopback;
+import io.zab.benchmarks.support.NetworkDelay;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -50,7 +51,11 @@ final class JGroupsVoter implements Voter {
                 .toList();
 
         TCP tcp = new TCP();
-        tcp.setBindAddress(loopback).setBindPort(addresses.get(index).getPort()).setPortRange(0);
+        int port = addresses.get(index).getPort();
+        tcp.setBindAddress(loopback).setBindPort(NetworkDelay.bindPort(port)).setPortRange(0);
+        if (tcp.getBindPort() != port) {
+            tcp.setExternalAddr(loopback).setExternalPort(port);
+        }
         tcp.setClientBindAddr(loopback);
         tcp.tcpNodelay(noDelay);
         RAFT raft = new RAFT()

@@ -1,5 +1,6 @@
 package io.zab.benchmarks.voter;
 
+import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;
@@ -42,15 +43,21 @@ public enum Product {
         return layout.path().resolve("cluster.key");
     }
 
+    private static NettyTransport.Builder transport(int index, Layout layout) {
+        return index < layout.voters()
+                ? ZabMember.listeningAt(layout.firstPorts().get(index))
+                : NettyTransport.builder();
+    }
+
     /** Starts the voter with this index, from 0. */
     Voter start(int index, Layout layout) throws Exception {
         return switch (this) {
-            case ZAB -> new ZabVoter(index, layout, NettyTransport.plaintext());
+            case ZAB -> new ZabVoter(index, layout, transport(index, layout).build());
             case ZAB_TLS ->
                 new ZabVoter(
                         index,
                         layout,
-                        NettyTransport.builder()
+                        transport(index, layout)
                                 .tls(Tls.sharedKey(keyFile(layout)))
                                 .build());
             case ZOOKEEPER, ZOOKEEPER_TUNED -> new ZooKeeperVoter(index, layout, this == ZOOKEEPER_TUNED);

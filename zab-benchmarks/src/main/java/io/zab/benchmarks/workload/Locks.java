@@ -32,6 +32,15 @@ public final class Locks {
         });
     }
 
+    /** Measures one client at a follower. */
+    public static Sample atFollower(Cluster cluster, Timing timing) throws Exception {
+        Cluster.Mutex mutex = cluster.mutex(1, "lock");
+        return Load.blocking(1, timing, client -> {
+            mutex.lock();
+            mutex.unlock();
+        });
+    }
+
     /** Measures clients that contend for one lock. */
     public static Sample contended(Cluster cluster, int clients, Timing timing) throws Exception {
         return contended(handles(cluster, clients, client -> "lock"), timing);

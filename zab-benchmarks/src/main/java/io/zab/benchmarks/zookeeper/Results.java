@@ -3,6 +3,8 @@ package io.zab.benchmarks.zookeeper;
 import static io.zab.benchmarks.support.Figures.number;
 
 import io.zab.benchmarks.support.Figures;
+import io.zab.benchmarks.support.MarkdownTable;
+import io.zab.benchmarks.support.Runner;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,11 +21,10 @@ final class Results {
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private final PrintWriter progress;
-    private final long start = System.nanoTime();
+    private final Runner runner;
 
     Results(PrintWriter progress) {
-        this.progress = progress;
+        runner = new Runner(progress);
     }
 
     void add(Row row, Product system, Figure figure) {
@@ -31,16 +32,15 @@ final class Results {
         log(system, figure.label() + ": " + number(figure.value()));
     }
 
-    void fail(String step, Product system, Exception failure) {
-        failures.add("- " + system.label() + " failed in " + step + ": " + failure + "\n");
-        log(system, step + " failed. Run java with -Dlog=WARN to see the servers' logs.");
-        failure.printStackTrace(progress);
-        progress.flush();
+    void attempt(String name, Product system, Runner.Step step) {
+        runner.attempt(
+                system.label() + ", " + name,
+                step,
+                failure -> failures.add("- " + system.label() + " failed in " + name + ": " + failure + "\n"));
     }
 
     void log(Product system, String text) {
-        progress.printf("%4d s  %-9s  %s%n", (System.nanoTime() - start) / 1_000_000_000, system.label(), text);
-        progress.flush();
+        runner.log(system.label(), text);
     }
 
     boolean hasFailures() {
@@ -52,14 +52,11 @@ final class Results {
                 .sorted(Comparator.comparing(Entry::row))
                 .collect(Collectors.groupingBy(
                         entry -> entry.figure().label(), LinkedHashMap::new, Collectors.toList()));
-        StringBuilder table = new StringBuilder("| Measurement | zab (range) | ZooKeeper (range) | Ratio |\n");
-        table.append("|---|--:|--:|--:|\n");
+        MarkdownTable table = new MarkdownTable(1, "Measurement | zab (range) | ZooKeeper (range) | Ratio");
         lines.forEach((label, line) -> {
             List<Figure> zab = figures(line, Product.ZAB);
             List<Figure> zooKeeper = figures(line, Product.ZOOKEEPER);
-            table.append("| ")
-                    .append(String.join(" | ", label, cell(zab), cell(zooKeeper), ratio(zab, zooKeeper)))
-                    .append(" |\n");
+            table.add(label, cell(zab), cell(zooKeeper), ratio(zab, zooKeeper));
         });
         return table + (failures.isEmpty() ? "" : "\n" + String.join("", failures));
     }

@@ -6,7 +6,6 @@ import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.cluster.ZabMember;
-import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
@@ -33,7 +32,7 @@ final class ZabServer implements Server {
                         .mapToObj(peer -> layout.clientPort(peer) + 1)
                         .toList()))
                 .dataDir(Path.of(layout.directory(), "zab-" + (index + 1)))
-                .transport(NettyTransport.plaintext())
+                .transport(ZabMember.listeningAt(layout.clientPort(index) + 1).build())
                 .payloadBytesMax(ZkServer.PAYLOAD_BYTES)
                 .snapshotEvery(layout.snapshotEvery(), SNAPSHOT_LOG_BYTES)
                 .mount(server.mount())

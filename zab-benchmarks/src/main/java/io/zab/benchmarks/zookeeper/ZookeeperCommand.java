@@ -1,6 +1,7 @@
 package io.zab.benchmarks.zookeeper;
 
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -70,6 +72,9 @@ public final class ZookeeperCommand implements Callable<Integer> {
             description = "An option for every server's JVM, after -Xms1g -Xmx2g. May be repeated.")
     private List<String> jvmOptions = new ArrayList<>();
 
+    @Mixin
+    NetworkDelay delay = new NetworkDelay();
+
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
@@ -97,13 +102,14 @@ public final class ZookeeperCommand implements Callable<Integer> {
                 Options.positive(commandLine, "--nodes", nodes),
                 Options.positive(commandLine, "--snapshot-every", snapshotEvery),
                 Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
+        delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Results results = new Results(commandLine.getErr());
-        new Run(settings, EnumSet.copyOf(systems), EnumSet.copyOf(rows), results).measure(data);
+        new ZookeeperSuite(settings, EnumSet.copyOf(systems), EnumSet.copyOf(rows), results).measure(data);
         commandLine
                 .getOut()
                 .printf(
-                        "%s; %s; --warmup %s --seconds %s --repetitions %d --snapshot-every %d%n%n%s",
+                        "%s; %s; --warmup %s --seconds %s --repetitions %d --snapshot-every %d%n%s",
                         data.describeMachine(),
                         String.join(" ", settings.jvmOptions()),
                         warmup,

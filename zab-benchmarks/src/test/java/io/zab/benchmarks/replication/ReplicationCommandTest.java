@@ -2,6 +2,7 @@ package io.zab.benchmarks.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.benchmarks.support.Runner.Turn;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
 import java.io.IOException;
@@ -115,8 +116,8 @@ class ReplicationCommandTest {
         Plan plan = new Plan(rows, List.of(Product.values()), 2, 1, null, null, List.of());
 
         assertThat(plan.measurements())
-                .filteredOn(Plan.Measurement::measuresDisk)
-                .extracting(Plan.Measurement::row)
+                .filteredOn(Plan::measuresDisk)
+                .extracting(Turn::row)
                 .containsExactly(Workload.W1, Workload.LARGE, Workload.W1, Workload.LARGE);
     }
 
@@ -156,7 +157,7 @@ class ReplicationCommandTest {
         Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, null, List.of());
 
         assertThat(plan.measurements())
-                .extracting(Plan.Measurement::system)
+                .extracting(Turn::system)
                 .containsExactly(Product.ZAB, Product.ZOOKEEPER, Product.ZOOKEEPER, Product.ZAB);
     }
 

@@ -37,7 +37,10 @@ class ResultsTest {
 
     @Test
     void listsFailuresBelowTheTable() {
-        results.fail("row `lock`", Product.ZAB, new IllegalStateException("two holders"));
+        results.add(Row.RESTART, Product.ZAB, Figure.cost("restart", 2));
+        results.attempt("row `lock`", Product.ZAB, () -> {
+            throw new IllegalStateException("two holders");
+        });
 
         assertThat(results.markdown()).contains("\n\n- zab failed in row `lock`", "two holders");
         assertThat(results.hasFailures()).isTrue();

@@ -2,6 +2,7 @@ package io.zab.benchmarks.zookeeper;
 
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Runner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.concurrent.Callable;
  * Measures the selected rows. The rows with a small tree share one cluster per system. Those with the large tree get a
  * new one, because the kills leave servers without compiled code.
  */
-final class Run {
+final class ZookeeperSuite {
     private static final Set<Row> LOADS = EnumSet.range(Row.W1, Row.WATCHERS);
     private static final Set<Row> SMALL_TREE = EnumSet.range(Row.W1, Row.FAILOVER);
     private static final Set<Row> LARGE_TREE = EnumSet.range(Row.SNAPSHOT, Row.RESTART);
@@ -30,7 +31,7 @@ final class Run {
     private final Set<Row> rows;
     private final Results results;
 
-    Run(Settings settings, Set<Product> systems, Set<Row> rows, Results results) {
+    ZookeeperSuite(Settings settings, Set<Product> systems, Set<Row> rows, Results results) {
         this.settings = settings;
         this.systems = systems;
         this.rows = rows;
@@ -43,11 +44,10 @@ final class Run {
         }
         if (!selected(LARGE_TREE).isEmpty()) {
             for (Product system : systems) {
-                try {
-                    data.inSubdirectory(directory -> measureLargeTree(system, directory));
-                } catch (Exception e) {
-                    results.fail("the setup of the large tree", system, e);
-                }
+                results.attempt(
+                        "the setup of the large tree",
+                        system,
+                        () -> data.inSubdirectory(directory -> measureLargeTree(system, directory)));
             }
         }
     }
@@ -61,27 +61,17 @@ final class Run {
         List<Ensemble> ensembles = new ArrayList<>();
         try {
             for (Product system : systems) {
-                try {
-                    ensembles.add(startWarm(system, directory));
-                } catch (Exception e) {
-                    results.fail("the start or the warm-up", system, e);
-                }
+                results.attempt("the start or the warm-up", system, () -> ensembles.add(startWarm(system, directory)));
             }
             Timing timing = new Timing(settings.measured().dividedBy(RAMP_DIVISOR), settings.measured());
-            for (int i = 0; i < settings.repetitions(); i++) {
-                for (Row row : selected(LOADS)) {
-                    for (Ensemble ensemble : ensembles) {
-                        record(row, ensemble, () -> List.of(measureLoad(row, ensemble, timing)));
-                    }
-                }
+            for (var turn : Runner.turns(selected(LOADS), row -> ensembles, settings.repetitions())) {
+                record(turn.row(), turn.system(), () -> List.of(measureLoad(turn.row(), turn.system(), timing)));
             }
             for (Ensemble ensemble : ensembles) {
                 record(Row.IDLE, ensemble, () -> IdleSessions.measure(ensemble, settings.sessions(), settings.idle()));
             }
-            for (int i = 0; i < settings.repetitions(); i++) {
-                for (Ensemble ensemble : ensembles) {
-                    record(Row.FAILOVER, ensemble, () -> Failover.measure(ensemble, settings.measured()));
-                }
+            for (var turn : Runner.turns(List.of(Row.FAILOVER), row -> ensembles, settings.repetitions())) {
+                record(turn.row(), turn.system(), () -> Failover.measure(turn.system(), settings.measured()));
             }
             return true;
         } finally {
@@ -141,7 +131,7 @@ final class Run {
         if (!rows.contains(row)) {
             return;
         }
-        try {
+        results.attempt("row `" + row + "`", ensemble.system(), () -> {
             ensemble.startMissing();
             int leader = ensemble.awaitLeader();
             List<Figure> figures = measurement.call();
@@ -149,8 +139,6 @@ final class Run {
                 throw new IllegalStateException("The leader changed, so the clients were not at followers throughout");
             }
             figures.forEach(figure -> results.add(row, ensemble.system(), figure));
-        } catch (Exception e) {
-            results.fail("row `" + row + "`", ensemble.system(), e);
-        }
+        });
     }
 }

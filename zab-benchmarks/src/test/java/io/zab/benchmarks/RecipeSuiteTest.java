@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Runner;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-class RunnerTest {
+class RecipeSuiteTest {
     private static final Timing TIMING = new Timing(Duration.ofSeconds(16), Duration.ofSeconds(1));
 
     private final Report report = new Report();
@@ -33,9 +34,9 @@ class RunnerTest {
                 new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(RecipeSystem.CURATOR, "Curator", 10), 8),
                 new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(RecipeSystem.ZAB, "log", 100), 0.8));
 
-        runner(List.of(RecipeSystem.values()), TIMING, 2).run(row, report);
+        suite(List.of(RecipeSystem.values()), TIMING, 2).run(row, report);
 
-        assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "log 4", "Curator 4", "put 4");
+        assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "Curator 4", "log 4", "put 4");
         assertThat(report.markdown())
                 .containsSubsequence(
                         "Curator", "| 9.00 (9.00 to 9.00) | 8 |", "Bare log", "| 0.90 (0.90 to 0.90) | 0.8 | yes |");
@@ -50,14 +51,14 @@ class RunnerTest {
                 variant(RecipeSystem.ZAB, "large", 1),
                 1);
 
-        runner(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
+        suite(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
 
         assertThat(warmUps).containsExactly("small 4", "large 4", "large 1", "small 1");
     }
 
     @Test
     void leavesOutALineWithoutASelectedSystem() throws Exception {
-        runner(List.of(RecipeSystem.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
+        suite(List.of(RecipeSystem.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
 
         assertThat(report.markdown()).isEmpty();
     }
@@ -65,7 +66,7 @@ class RunnerTest {
     @Tag("long")
     @Test
     void measuresThePutBesideTheBareLogWithoutCurator() throws Exception {
-        runner(List.of(RecipeSystem.ZAB), new Timing(Duration.ZERO, Duration.ofSeconds(3)), 1)
+        suite(List.of(RecipeSystem.ZAB), new Timing(Duration.ZERO, Duration.ofSeconds(3)), 1)
                 .run(Row.CONFIG.comparisons(), report);
 
         assertThat(report.markdown())
@@ -73,9 +74,9 @@ class RunnerTest {
                 .containsPattern("\\) \\| 0\\.5 \\| (yes|no) \\|");
     }
 
-    private Runner runner(List<RecipeSystem> systems, Timing timing, int repetitions) {
+    private RecipeSuite suite(List<RecipeSystem> systems, Timing timing, int repetitions) {
         DataDirectory data = new DataDirectory(new CommandLine(CommandSpec.create()), "--dir", directory);
-        return new Runner(data, systems, timing, repetitions, new PrintWriter(Writer.nullWriter()));
+        return new RecipeSuite(data, systems, timing, repetitions, new Runner(new PrintWriter(Writer.nullWriter())));
     }
 
     private Variant variant(RecipeSystem system, String name, double rate) {

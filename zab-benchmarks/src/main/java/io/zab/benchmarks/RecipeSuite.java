@@ -4,18 +4,16 @@ import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
-import java.io.PrintWriter;
+import io.zab.benchmarks.support.Runner;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
-/** Repeats the measurements of a row in alternating order, each in a new directory. */
-final class Runner {
+/** Measures the rows of the recipes, each time in a new directory. */
+final class RecipeSuite {
     /** Later repetitions find their code compiled, so they need only this part of the warm-up. */
     private static final int REPEATED_WARM_UP_DIVISOR = 4;
 
@@ -26,15 +24,14 @@ final class Runner {
     private final List<RecipeSystem> systems;
     private final Timing timing;
     private final int repetitions;
-    private final PrintWriter progress;
-    private final long startNanos = System.nanoTime();
+    private final Runner runner;
 
-    Runner(DataDirectory directory, List<RecipeSystem> systems, Timing timing, int repetitions, PrintWriter progress) {
+    RecipeSuite(DataDirectory directory, List<RecipeSystem> systems, Timing timing, int repetitions, Runner runner) {
         this.directory = directory;
         this.systems = systems;
         this.timing = timing;
         this.repetitions = repetitions;
-        this.progress = progress;
+        this.runner = runner;
     }
 
     /** Measures the comparisons and adds them to the report. A variant that several of them share runs once. */
@@ -47,20 +44,15 @@ final class Runner {
         List<Variant> order = new ArrayList<>(lines.keySet());
         order.removeIf(variant -> !systems.contains(variant.system()));
         Map<Variant, List<Sample>> samples = new HashMap<>();
-        for (int repetition = 0; repetition < repetitions; repetition++) {
-            for (Variant variant : order) {
-                Comparison line = Objects.requireNonNull(lines.get(variant));
-                Sample sample = measure(variant, timing(line.kind(), repetition));
-                samples.computeIfAbsent(variant, key -> new ArrayList<>()).add(sample);
-                progress.printf(
-                        "[%3d s] %s; %s: %s per second, p50 %s ms%n",
-                        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
-                        line.label(),
-                        variant.name(),
-                        Figures.number(sample.rate()),
-                        Figures.number(sample.p50Nanos() / 1e6));
-            }
-            Collections.reverse(order);
+        for (var turn : Runner.turns(List.of(comparisons), row -> order, repetitions)) {
+            Variant variant = turn.system();
+            Comparison line = Objects.requireNonNull(lines.get(variant));
+            Sample sample = measure(variant, timing(line.kind(), turn.repetition()));
+            samples.computeIfAbsent(variant, key -> new ArrayList<>()).add(sample);
+            runner.log(
+                    line.label() + "; " + variant.name(),
+                    Figures.number(sample.rate()) + " per second, p50 " + Figures.number(sample.p50Nanos() / 1e6)
+                            + " ms");
         }
         for (Comparison comparison : comparisons) {
             report.add(
