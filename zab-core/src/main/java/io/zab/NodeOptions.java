@@ -89,6 +89,7 @@ final class NodeOptions {
     Long memoryBudget;
 
     boolean waitForRoom;
+    boolean rejectEarly;
     long snapshotTransactions = 100_000;
 
     @Nullable
@@ -182,6 +183,7 @@ final class NodeOptions {
                 outstanding.bytes(),
                 memory,
                 waitForRoom,
+                rejectEarly,
                 snapshotTransactions,
                 snapshotLogBytes(),
                 segmentBytes(),

@@ -363,9 +363,8 @@ public final class ZabNodeBuilder {
      * <p>A request over the limit fails with {@link OverloadedException}, unless {@link #waitForRoom} is set. Local
      * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
      *
-     * <p>Once writers have exceeded the limit, a node that has used sessions, locks or jobs within ten follower timeouts
-     * lowers it, so that its queue adds only an eighth of that timeout to the latency. It still admits 1,024 requests or
-     * 4 MiB. The full limit returns when no request has been refused for two follower timeouts.
+     * <p>Once writers have exceeded the limit, a node that uses sessions delays a part of its proposals, so that lease
+     * renewals stay on time. Its locks and jobs wait behind them, unless {@link #rejectEarly} is set.
      *
      * @param requests the maximum number of proposals and linearizable reads together, from 1 to 1,048,576
      * @param bytes the maximum total size of their payloads; at least {@link #payloadBytesMax}
@@ -393,6 +392,22 @@ public final class ZabNodeBuilder {
      */
     public ZabNodeBuilder waitForRoom(boolean wait) {
         options.waitForRoom = wait;
+        return this;
+    }
+
+    /**
+     * Makes a saturated node reject requests below {@link #outstandingMax} instead of delaying them. The default is
+     * false. Set it if your writers retry each {@link OverloadedException}, and locks and jobs must stay on time.
+     *
+     * <p>Once writers have exceeded the limit, a node that has used sessions, locks or jobs within ten follower timeouts
+     * then lowers it, so that its queue adds only an eighth of that timeout to the latency. It still admits 1,024 requests
+     * or 4 MiB. The full limit returns when no request has been rejected for two follower timeouts.
+     *
+     * @param reject whether to reject
+     * @return this builder
+     */
+    public ZabNodeBuilder rejectEarly(boolean reject) {
+        options.rejectEarly = reject;
         return this;
     }
 

@@ -293,8 +293,7 @@ public final class NodeStarter {
                 protocolThread(peer, effects, endpoint, callbacks, applyThread.progress(), checks, closeOthers);
         NodeThreads threads = new NodeThreads(
                 protocol, logThread, applyThread, own, callbacks, snapshots, backups, checks, stop, log);
-        RequestAdmission admission =
-                new RequestAdmission(mailbox, permits, shedder, stop, exceptions, threads, config.waitForRoom());
+        RequestAdmission admission = new RequestAdmission(mailbox, permits, shedder, stop, exceptions, threads, config);
         Node node = new Node(
                 config,
                 payloadLimit,

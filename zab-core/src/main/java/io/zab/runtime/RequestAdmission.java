@@ -35,6 +35,7 @@ final class RequestAdmission {
     private final RequestExceptions exceptions;
     private final NodeThreads threads;
     private final boolean waitForRoom;
+    private final boolean rejectEarly;
     private volatile boolean closed;
 
     RequestAdmission(
@@ -44,14 +45,15 @@ final class RequestAdmission {
             StopSignal stop,
             RequestExceptions exceptions,
             NodeThreads threads,
-            boolean waitForRoom) {
+            NodeConfig config) {
         this.mailbox = mailbox;
         this.permits = permits;
         this.shedder = shedder;
         this.stop = stop;
         this.exceptions = exceptions;
         this.threads = threads;
-        this.waitForRoom = waitForRoom;
+        this.waitForRoom = config.waitForRoom();
+        this.rejectEarly = config.rejectEarly();
     }
 
     /** Rejects all further requests. */
@@ -155,7 +157,11 @@ final class RequestAdmission {
                 || operation.lane() == Lane.PRIORITY
                 || operation.lane() == Lane.BUFFERED
                 || threads.isApplicationThread()) {
-            if (operation.lane() != Lane.BUFFERED && !operation.isLocal()) {
+            if (rejectEarly && permits.isWithheld(operation.isLocal())) {
+                RuntimeMark.REJECTED_AS_OVERLOADED.hit();
+                return exceptions.overloaded(prefix, false, ", but less while writers keep the node saturated");
+            }
+            if (!rejectEarly && operation.lane() != Lane.BUFFERED && !operation.isLocal()) {
                 permits.onBypass();
             }
             if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {

@@ -37,6 +37,7 @@ public final class NodeConfigs {
                 1 << 20,
                 MemoryBudget.fit(Long.MAX_VALUE, payloadBytesMax, size, null),
                 false,
+                false,
                 1_000_000,
                 1 << 30,
                 1 << 20,

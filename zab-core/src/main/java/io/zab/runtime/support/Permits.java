@@ -128,7 +128,8 @@ public final class Permits {
         return throttle.isActive() && (requestsMax > Throttle.REQUESTS_MIN || bytesMax > Throttle.BYTES_MIN);
     }
 
-    private boolean isWithheld(boolean local) {
+    /** Returns whether the lower limit of a saturated node is reached. */
+    public boolean isWithheld(boolean local) {
         return !local && throttle.isActive() && throttle.refuses(requests.get(), ordinary(), ordinaryBytes());
     }
 

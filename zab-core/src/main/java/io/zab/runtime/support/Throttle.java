@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds how many requests a saturated node can run, so that they add only a fraction of the follower timeout to the
- * latency. A full queue would delay lease renewals, possibly by seconds. A request that it refuses does not fail: its
+ * latency. A full queue would delay lease renewals, possibly by seconds. By default, a refused request does not fail: its
  * caller waits for a permit, or else the node delays it.
  *
  * <p>It acts only once the full limit has refused a request, so a burst within that limit is admitted whole. It leaves

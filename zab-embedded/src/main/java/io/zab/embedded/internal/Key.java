@@ -35,6 +35,7 @@ public enum Key {
     PAYLOAD_MAX("payload-max", "payloadBytesMax", "--payload-max"),
     MEMORY_BUDGET("memory-budget", "memoryBudget", "--memory-budget"),
     WAIT_FOR_ROOM("wait-for-room", "waitForRoom", "", ZAB, SPRING),
+    REJECT_EARLY("reject-early", "rejectEarly", ""),
     SEGMENT_SIZE("segment-size", "segmentBytes", ""),
     DISK_RESERVE("disk-reserve", "diskReserve", ""),
     HEARTBEAT("timeouts.heartbeat", "heartbeat", "--heartbeat"),

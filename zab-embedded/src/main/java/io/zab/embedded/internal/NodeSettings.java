@@ -259,6 +259,7 @@ public final class NodeSettings {
         values.bytes(Key.SEGMENT_SIZE).ifPresent(builder::segmentBytes);
         values.bytes(Key.DISK_RESERVE).ifPresent(builder::diskReserve);
         builder.waitForRoom(values.flag(Key.WAIT_FOR_ROOM, false));
+        builder.rejectEarly(values.flag(Key.REJECT_EARLY, false));
         requireBothOrNeither(Key.OUTSTANDING_REQUESTS, Key.OUTSTANDING_SIZE);
         values.integer(Key.OUTSTANDING_REQUESTS)
                 .ifPresent(requests ->

@@ -3,22 +3,34 @@ package io.zab.recipes.callers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.OverloadedException;
+import io.zab.Timeouts;
 import io.zab.recipes.Coordination;
 import io.zab.testkit.cluster.TestCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BatchAfterOverflowTest {
     private static final int MIB = 1 << 20;
+    /** The throttle outlasts a stall of the machine. */
+    private static final Timeouts SLOW =
+            new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(5), Duration.ofSeconds(4));
 
-    @Test
-    void batchBelowTheConfiguredLimitIsAppliedWholeAndInOrderAfterAnOverflow() throws Exception {
-        try (TestCluster<Coordination> cluster =
-                Callers.cluster(1, Callers.LONG_LEASE, builder -> builder.outstandingMax(8_000, 2 * MIB))) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void batchBelowTheLimitIsAppliedWholeAfterAnOverflowUnlessTheNodeRejectsEarly(boolean rejectEarly)
+            throws Exception {
+        try (TestCluster<Coordination> cluster = Callers.cluster(
+                1,
+                Callers.LONG_LEASE,
+                builder -> builder.outstandingMax(8_000, 2 * MIB)
+                        .rejectEarly(rejectEarly)
+                        .timeouts(SLOW))) {
             Coordination zab = cluster.get(1);
             assertThat(zab.lock("opens the session").acquireBlocking().isValid())
                     .isTrue();
@@ -42,7 +54,16 @@ class BatchAfterOverflowTest {
                 submitted.complete(null);
             }
 
-            assertThat(batch.stream().map(CompletableFuture::join)).isSorted().endsWith(2_000L);
+            if (rejectEarly) {
+                assertThat(batch.get(1_999))
+                        .failsWithin(Callers.LONG)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(OverloadedException.class);
+            } else {
+                assertThat(batch.stream().map(CompletableFuture::join))
+                        .isSorted()
+                        .endsWith(2_000L);
+            }
         }
     }
 }

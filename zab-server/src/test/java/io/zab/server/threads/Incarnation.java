@@ -85,6 +85,7 @@ final class Incarnation implements NodeListener {
                 /* outstandingBytesMax= */ 8192L << random.nextInt(8),
                 MemoryBudget.fit(Long.MAX_VALUE, 4096, machine.peers.size(), null),
                 /* waitForRoom= */ random.nextBoolean(),
+                /* rejectEarly= */ false,
                 /* snapshotTransactions= */ 4 << random.nextInt(5),
                 /* snapshotLogBytes= */ 1 << 20,
                 /* segmentBytes= */ 8192,
