@@ -51,6 +51,10 @@ final class Looking extends PeerRole {
     private @Nullable PeerId successor;
 
     private long successorUntil;
+    private long since;
+
+    /** How long the previous role's writes took to complete. */
+    private long settleNanos;
 
     Looking(PeerContext context) {
         super(context);
@@ -105,6 +109,7 @@ final class Looking extends PeerRole {
 
     @Override
     void enter() {
+        since = context.protocolNanos;
         successorUntil =
                 context.protocolNanos + context.settings.timings().handOver().toNanos();
         context.reportStep(FailoverStep.Kind.LOOKING, successor, 0, context.history.last(), "");
@@ -159,6 +164,7 @@ final class Looking extends PeerRole {
                 return Transition.STAY;
             }
             logSettled = true;
+            settleNanos = context.protocolNanos - since;
             context.reportStep(FailoverStep.Kind.LOG_SETTLED, null, 0, context.history.last(), "");
         }
         if (declaredLeader != null) {
@@ -220,7 +226,8 @@ final class Looking extends PeerRole {
             return Transition.STAY;
         }
         boolean elected = votedFor.contains(from) || hasAcceptableEpoch(from, notify.epoch());
-        boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED || prospective && elected;
+        boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED
+                || prospective && (elected || isLockedOutTooLong(notify.epoch()));
         if (!logSettled
                 || !leads
                 || link == null
@@ -238,6 +245,16 @@ final class Looking extends PeerRole {
     private boolean hasAcceptableEpoch(PeerId leader, long epoch) {
         Promise own = context.promise();
         return epoch > own.epoch() || epoch != 0 && epoch == own.epoch() && leader.equals(own.leader());
+    }
+
+    /**
+     * Whether to join a leader whose epoch this voter cannot accept, which makes the leader give that epoch up. It could
+     * otherwise wait for another follower's stalled disk or long snapshot, although this peer would complete a quorum.
+     */
+    private boolean isLockedOutTooLong(long epoch) {
+        // Another attempt takes three more fsyncs in a row, so a peer with a slow disk leaves this one that much time.
+        long wait = context.settings.timings().discoveryTimeout().toNanos() + 3 * settleNanos;
+        return epoch != 0 && context.isVoter() && context.protocolNanos - since - settleNanos > wait;
     }
 
     /** Falls back to a normal election if the successor is unreachable or does not take over in time. */
