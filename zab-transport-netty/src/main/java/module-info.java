@@ -1,5 +1,5 @@
 /** The TCP transport on Netty. The wire package is open to protobuf, which uses reflection to print a message. */
-@SuppressWarnings("requires-automatic") // protobuf is not a named module yet
+@SuppressWarnings({"requires-automatic", "module"}) // protobuf is not a named module yet; zab-embedded is built later
 module io.zab.transport.netty {
     requires transitive io.zab;
     requires com.google.protobuf;
@@ -16,6 +16,10 @@ module io.zab.transport.netty {
     requires static org.jspecify;
 
     exports io.zab.transport.netty;
+    exports io.zab.transport.netty.frames to
+            io.zab.embedded;
+    exports io.zab.transport.netty.keys to
+            io.zab.embedded;
 
     opens io.zab.transport.netty.wire to
             com.google.protobuf;

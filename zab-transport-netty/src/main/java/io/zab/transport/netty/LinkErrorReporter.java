@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import io.zab.PeerId;
 import io.zab.transport.LinkListener;
+import io.zab.transport.netty.loop.LogRate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.loop.LogRate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

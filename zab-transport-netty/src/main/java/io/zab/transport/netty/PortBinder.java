@@ -10,6 +10,7 @@ import io.zab.PeerId;
 import io.zab.StartException;
 import io.zab.transport.Waiting;
 import io.zab.transport.netty.codec.AddressCodec;
+import io.zab.transport.netty.loop.Libraries;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

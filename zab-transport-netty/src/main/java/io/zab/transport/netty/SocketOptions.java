@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.zab.transport.netty.loop.Buffers;
 
 /** Configures the socket and the buffers of a new connection. */
 final class SocketOptions {

@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.transport.netty.loop.LogRate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

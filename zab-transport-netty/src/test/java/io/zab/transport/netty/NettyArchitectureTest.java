@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class NettyArchitectureTest {
     private static final String OURS = "io.zab.transport.netty";
     /** Each of these packages may use only those after it. */
-    private static final List<String> LAYERS = List.of(OURS, OURS + ".keys", OURS + ".codec", OURS + ".wire");
+    private static final List<String> LAYERS =
+            List.of(OURS, OURS + ".frames", OURS + ".loop", OURS + ".keys", OURS + ".codec", OURS + ".wire");
 
     private static final List<String> PUBLIC = List.of("NettyTransport", "Tls", "SecurityStatus", "CallerFilter");
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
@@ -67,6 +68,7 @@ class NettyArchitectureTest {
     void moduleExportsNoSubPackage() throws IOException {
         try (InputStream in = Files.newInputStream(Path.of("target", "classes", "module-info.class"))) {
             assertThat(ModuleDescriptor.read(in).exports())
+                    .filteredOn(export -> !export.isQualified())
                     .extracting(ModuleDescriptor.Exports::source)
                     .containsExactly(OURS);
         }
@@ -98,7 +100,8 @@ class NettyArchitectureTest {
     @Test
     void noStaticFieldCanBeAssigned() {
         fields().that()
-                .areDeclaredInClassesThat(resideInAnyPackage(OURS, OURS + ".keys", OURS + ".codec"))
+                .areDeclaredInClassesThat(
+                        resideInAnyPackage(OURS, OURS + ".frames", OURS + ".loop", OURS + ".keys", OURS + ".codec"))
                 .and()
                 .areStatic()
                 .should()

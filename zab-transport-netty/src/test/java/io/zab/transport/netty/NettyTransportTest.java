@@ -15,6 +15,7 @@ import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.TestPeer;
 import io.zab.transport.Transport;
 import io.zab.transport.Waiting;
+import io.zab.transport.netty.loop.NameLookup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.PeerAddress;
 import io.zab.StartException;
 import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.netty.loop.NameLookup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import io.zab.transport.netty.loop.LibraryVersions;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;

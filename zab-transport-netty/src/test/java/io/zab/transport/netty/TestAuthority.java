@@ -3,6 +3,7 @@ package io.zab.transport.netty;
 import io.zab.transport.netty.keys.Certificates;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -111,6 +112,11 @@ public final class TestAuthority {
 
         Request dnsName(String name) {
             names = List.of(new GeneralName(GeneralName.dNSName, name));
+            return this;
+        }
+
+        Request address(InetAddress address) {
+            names = List.of(new GeneralName(GeneralName.iPAddress, address.getHostAddress()));
             return this;
         }
 

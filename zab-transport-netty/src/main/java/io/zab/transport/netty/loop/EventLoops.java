@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * <p>The loops are not in a Netty event loop group: a group reports its shutdown through Netty's global executor, whose
  * thread would outlive {@code close()} by a second.
  */
-final class EventLoops {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+public final class EventLoops {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.transport.netty.NettyTransport");
 
     private final boolean preferEpoll;
     private final int threads;
@@ -54,12 +54,12 @@ final class EventLoops {
         }
     }
 
-    EventLoops(int threads, boolean preferEpoll) {
+    public EventLoops(int threads, boolean preferEpoll) {
         this.threads = threads;
         this.preferEpoll = preferEpoll;
     }
 
-    boolean epoll() {
+    public boolean epoll() {
         Boolean chosen = epoll;
         if (chosen == null) {
             // The first call comes from retain(), which is synchronized.
@@ -69,16 +69,16 @@ final class EventLoops {
         return chosen;
     }
 
-    Class<? extends ServerSocketChannel> serverChannel() {
+    public Class<? extends ServerSocketChannel> serverChannel() {
         return epoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    ChannelFactory<SocketChannel> sockets() {
+    public ChannelFactory<SocketChannel> sockets() {
         return epoll() ? EpollSocketChannel::new : NioSocketChannel::new;
     }
 
     /** Adds a user and returns the loop that its endpoint runs on. */
-    synchronized EventLoop retain() {
+    public synchronized EventLoop retain() {
         int index = next++ % threads;
         List<EventLoop> loops = running.loops;
         if (index >= loops.size()) {
@@ -96,7 +96,7 @@ final class EventLoops {
     }
 
     /** Removes a user. The last user stops the threads and waits for them as {@link #awaitEnd} does. */
-    void release(long untilNanos) {
+    public void release(long untilNanos) {
         Running ended;
         synchronized (this) {
             if (--users > 0) {
@@ -118,7 +118,7 @@ final class EventLoops {
      * Waits for the stopped threads to exit, at most until {@code untilNanos} on the {@link System#nanoTime} clock.
      * Returns at once if called from one of them.
      */
-    void awaitEnd(long untilNanos) {
+    public void awaitEnd(long untilNanos) {
         if (ending.contains(Thread.currentThread())) {
             return;
         }
@@ -132,7 +132,7 @@ final class EventLoops {
     }
 
     /** Returns the threads' stack traces, for the log. */
-    synchronized String stackTraces() {
+    public synchronized String stackTraces() {
         return running.threads.stream().map(Waiting::at).collect(Collectors.joining("; "));
     }
 }

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;

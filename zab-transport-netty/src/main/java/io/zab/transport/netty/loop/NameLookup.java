@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import io.netty.util.NetUtil;
 import io.zab.transport.Waiting;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Resolves host names on separate threads, because a failing lookup can block for half a minute. Concurrent lookups of
  * one name are merged, so there is at most one lookup thread per name. Thread-safe.
  */
-final class NameLookup {
+public final class NameLookup {
     /** A blocking resolver. */
-    interface Names {
+    public interface Names {
         InetAddress[] addressesOf(String host) throws UnknownHostException;
     }
 
@@ -30,7 +30,7 @@ final class NameLookup {
     private final Map<String, CompletableFuture<InetAddress[]>> inFlight = new HashMap<>();
     private @Nullable ExecutorService threads;
 
-    NameLookup(Names names) {
+    public NameLookup(Names names) {
         this.names = names;
     }
 
@@ -38,7 +38,7 @@ final class NameLookup {
      * Resolves {@code host} to at least one address, or fails with {@link UnknownHostException}. A literal address
      * resolves immediately.
      */
-    synchronized CompletableFuture<InetAddress[]> lookup(String host) {
+    public synchronized CompletableFuture<InetAddress[]> lookup(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null) {
             return CompletableFuture.completedFuture(new InetAddress[] {literal});
@@ -91,7 +91,7 @@ final class NameLookup {
     }
 
     /** Stops the threads. A thread that is blocked in the system resolver exits when its lookup returns. */
-    void close() {
+    public void close() {
         ExecutorService ended;
         synchronized (this) {
             ended = threads;

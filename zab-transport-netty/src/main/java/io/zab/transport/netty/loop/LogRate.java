@@ -1,10 +1,10 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Limits how often one kind of line is logged. The interval doubles after each repetition. Not thread-safe. */
-final class LogRate {
+public final class LogRate {
     private static final long FIRST_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long MAX_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -13,8 +13,7 @@ final class LogRate {
     private long unlogged;
 
     /** Returns null if the line must be suppressed, and otherwise its suffix, which counts the suppressed lines. */
-    @Nullable
-    String admit(long nowNanos) {
+    public @Nullable String admit(long nowNanos) {
         if (intervalNanos > 0 && nowNanos - loggedNanos < intervalNanos) {
             unlogged++;
             return null;

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.epoll.Epoll;
@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks what the transport can do with the versions of Netty and protobuf-java that the application has chosen. */
-final class Libraries {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+public final class Libraries {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.transport.netty.NettyTransport");
 
     private static final String NETTY_NEEDED = "Netty 4.1.100 or newer, with all its jars at one version";
 
@@ -39,7 +39,7 @@ final class Libraries {
      * @param hello a message to encode and parse as a trial
      * @throws StartException naming the library, the version found and the version needed
      */
-    static void require(Hello hello) {
+    public static void require(Hello hello) {
         try {
             // The newest method that the transport calls. Its presence is more reliable than the version files, which
             // a merged jar may take from an unrelated, shaded copy of Netty.
@@ -73,7 +73,7 @@ final class Libraries {
     }
 
     /** Fails if Netty's TLS classes are missing, as they may be in an application that excludes jars. */
-    static void requireTls() {
+    public static void requireTls() {
         try {
             Class.forName("io.netty.handler.ssl.SslHandler", true, Libraries.class.getClassLoader());
         } catch (LinkageError | ClassNotFoundException e) {
@@ -85,7 +85,7 @@ final class Libraries {
     }
 
     /** Returns the exception for a Netty class or method that is missing. */
-    static StartException unusableNetty(Throwable cause) {
+    public static StartException unusableNetty(Throwable cause) {
         Map<String, String> versions = LibraryVersions.netty();
         return unusable(
                 NETTY_NEEDED,
@@ -109,7 +109,7 @@ final class Libraries {
     }
 
     /** Returns whether Netty has the I/O handlers of 4.2. */
-    static boolean isNetty42() {
+    public static boolean isNetty42() {
         try {
             Class.forName("io.netty.channel.IoHandlerFactory", false, Libraries.class.getClassLoader());
             return true;
@@ -119,7 +119,7 @@ final class Libraries {
     }
 
     /** Returns whether epoll works here, and logs the reason if it does not. */
-    static boolean isEpollUsable() {
+    public static boolean isEpollUsable() {
         Map<String, String> versions = LibraryVersions.netty();
         long releaseLines = versions.values().stream()
                 .map(version -> version.replaceFirst("^(\\d+\\.\\d+).*", "$1"))

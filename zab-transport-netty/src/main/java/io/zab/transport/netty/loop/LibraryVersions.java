@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.loop;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Reads the versions of Netty and protobuf-java from the jars that supply their classes. Netty's own {@code Version}
  * class is not used, because it also reports shaded copies such as gRPC's.
  */
-final class LibraryVersions {
+public final class LibraryVersions {
     private LibraryVersions() {}
 
     /** Returns the versions of the Netty jars that the transport uses, by artifact. Omits those that are unknown. */
-    static Map<String, String> netty() {
+    public static Map<String, String> netty() {
         Map<String, String> versions = new LinkedHashMap<>();
         addNetty(versions, "netty-common", "io/netty/util/NetUtil.class");
         addNetty(versions, "netty-buffer", "io/netty/buffer/ByteBuf.class");
@@ -45,7 +45,7 @@ final class LibraryVersions {
     }
 
     /** Returns the version of protobuf-java, or null if its jar is absent or repackaged. */
-    static @Nullable String protobuf() {
+    public static @Nullable String protobuf() {
         try (InputStream in = openBeside("com/google/protobuf/Message.class", "META-INF/MANIFEST.MF")) {
             Attributes manifest = new Manifest(in).getMainAttributes();
             return "com.google.protobuf".equals(manifest.getValue("Bundle-SymbolicName"))
