@@ -13,15 +13,10 @@ import io.zab.StartException;
 import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
-import io.zab.concurrent.StageExecutor;
-import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
-import io.zab.recipes.internal.state.Application;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.transport.Waiting;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -29,34 +24,22 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs an {@link Engine} on a real node. It is the mount's state machine and listener, and owns the timer thread.
+ * Runs an {@link Engine} on a real node. It is the mount's state machine and listener.
  *
  * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox
  * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
  * anyway.
  */
-public final class RecipeMount implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+public final class RecipeMount extends RecipeThreads
+        implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
     private static final int MOUNT_ID = 256;
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
-    private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Nothing depends on this limit. It bounds the harm of a missed wake-up. */
-    private static final long SLEEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Alarms get a turn after this many events, so that a stream of failed requests cannot stop the lease's renewal. */
-    private static final int EVENTS_PER_POLL = 64;
     /**
      * A rejected write fails in its caller's thread, or rejections would crowd out the other callbacks. One in this many
      * takes the usual way, so that a stage which retries at once cannot overflow its stack.
@@ -83,30 +66,20 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
         }
     };
 
-    private final CoordinationOptions options;
-    private final CallbackPool callbacks;
     private final Engine engine;
     private final RecipeClient client;
-    /** Bounded by the node's permits and by the rate of its role changes. */
-    private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
-
-    private final Thread timer = new Thread(this::runTimer);
     private volatile @Nullable MountHost host;
     private volatile @Nullable Thread applyThread;
     private volatile long appliedZxid;
-    private volatile boolean stopped;
-    /** Repeats the timer thread's permit, which a wait for a lock may consume. */
-    private volatile boolean woken;
 
     public RecipeMount(CoordinationOptions options) {
-        this.options = options;
-        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail, this::wakeUp);
+        super(options);
         this.engine = new Engine(this);
         this.client = engine.client();
-        client.setApplication(new Application(options.application(), options.formerApplication(), options.namespace()));
-        client.setOrigin(new Origin(!options.usesDefaultApplication()));
+        identify(client);
     }
 
+    @Override
     public Engine engine() {
         return engine;
     }
@@ -152,16 +125,6 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     // ---- RecipeHost
 
     @Override
-    public long nanoTime() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public long wallMillis() {
-        return options.clock().millis();
-    }
-
-    @Override
     public Set<Integer> voters() {
         return host().node().admin().members().voters().stream()
                 .map(PeerId::value)
@@ -203,11 +166,6 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
     }
 
     @Override
-    public boolean allowsBlocking() {
-        return true;
-    }
-
-    @Override
     public boolean waitsForRoom() {
         return host().waitsForRoom();
     }
@@ -229,32 +187,6 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
                 fail(t);
             }
         });
-    }
-
-    @Override
-    public void dispatch(Runnable task) {
-        callbacks.execute(task);
-    }
-
-    @Override
-    public void dispatchInternal(Runnable task) {
-        callbacks.executeInternal(task);
-    }
-
-    @Override
-    public StageExecutor stageExecutor() {
-        return callbacks.stageExecutor();
-    }
-
-    @Override
-    public int callbackBacklog() {
-        return callbacks.backlog();
-    }
-
-    @Override
-    public void wakeUp() {
-        woken = true;
-        LockSupport.unpark(timer);
     }
 
     @Override
@@ -300,65 +232,9 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
         return host().isFollowedBy(PeerId.of(peer));
     }
 
-    // ---- Timer thread
-
-    private void post(Runnable event) {
-        inbox.add(event);
-        if (stopped) {
-            callbacks.executeInternal(this::drainInbox);
-        } else {
-            wakeUp();
-        }
-    }
-
-    private void drainInbox() {
-        runEvents(Integer.MAX_VALUE);
-    }
-
-    private void runEvents(int limit) {
-        Runnable event;
-        for (int count = 0; count < limit && (event = inbox.poll()) != null; count++) {
-            runLocked(event);
-        }
-    }
-
-    private void runLocked(Runnable action) {
-        try {
-            synchronized (client) {
-                action.run();
-            }
-        } catch (Throwable e) {
-            stopAfter(e);
-        }
-    }
-
     @Override
     public void fail(Throwable cause) {
         host().fail(cause);
-    }
-
-    /** The client's state is unknown now, so its holds must not stay valid. */
-    private void stopAfter(Throwable failure) {
-        fail(failure);
-        client.close("the recipes of this node failed with " + failure);
-    }
-
-    private void runTimer() {
-        while (!stopped) {
-            runEvents(EVENTS_PER_POLL);
-            woken = false;
-            long wait = 0;
-            try {
-                wait = client.poll();
-                wait = Math.min(wait, callbacks.growIfStalled(System.nanoTime()));
-            } catch (Throwable e) {
-                stopAfter(e);
-            }
-            if (!woken && inbox.isEmpty() && !stopped) {
-                LockSupport.parkNanos(this, Math.min(wait, SLEEP_MAX_NANOS));
-            }
-            Thread.interrupted();
-        }
     }
 
     // ---- Events of the node
@@ -387,12 +263,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
                 started.timeouts(),
                 started.proposeTimeout(),
                 started::payloadBytesMax));
-        String name = "zab-" + status.cluster() + "-" + status.id() + "-recipes";
-        callbacks.name(name + "-callback");
-        timer.setName(name);
-        timer.setDaemon(true);
-        timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
-        timer.start();
+        startTimer("zab-" + status.cluster() + "-" + status.id() + "-recipes");
     }
 
     @Override
@@ -430,24 +301,7 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
 
     @Override
     public void onClosing() {
-        client.close("the node is closed");
-        boolean tasksStopped = Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, this::awaitManagedTasks);
-        if (tasksStopped) {
-            client.endSession();
-        } else {
-            LOG.warn(
-                    "An election task, job or work item did not stop within a second of close(). The session is left to expire");
-        }
-    }
-
-    private boolean awaitManagedTasks(long nanos) throws InterruptedException {
-        long until = System.nanoTime() + nanos;
-        synchronized (client) {
-            while (client.hasManagedTasks() && until - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(client, until - System.nanoTime());
-            }
-            return !client.hasManagedTasks();
-        }
+        endSession("the node is closed");
     }
 
     @Override
@@ -456,14 +310,6 @@ public final class RecipeMount implements RecipeHost, MountListener, TypedStateM
             return;
         }
         client.close("the node is closed");
-        stopped = true;
-        wakeUp();
-        long until = System.nanoTime() + TASKS_STOP_NANOS;
-        Waiting.forEnd(timer, until);
-        drainInbox();
-        engine.electionThreads().stream()
-                .filter(thread -> !thread.equals(Thread.currentThread()))
-                .forEach(thread -> Waiting.forEnd(thread, until));
-        callbacks.close();
+        stopThreads();
     }
 }
