@@ -318,6 +318,11 @@ public final class Zab implements AutoCloseable {
         return recipes.overview(names);
     }
 
+    /** See {@link Coordination#limitBytes()}. */
+    public long limitBytes() {
+        return recipes.limitBytes();
+    }
+
     /** See {@link Coordination#usedBytes()}. */
     public long usedBytes() {
         return recipes.usedBytes();

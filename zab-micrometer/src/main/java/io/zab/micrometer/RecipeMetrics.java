@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
 import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
@@ -107,8 +106,8 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         meters.gauge(
                 "zab.recipes.memory.limit",
                 BaseUnits.BYTES,
-                "Size at which the recipes reject new data",
-                () -> Limits.TOTAL_BYTES);
+                "Lowest of the budget and what the heaps of the voters and this node hold",
+                recipes::limitBytes);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
         bindDepths(meters, OTHER, OTHER);

@@ -214,7 +214,12 @@ public final class Coordination {
         return engine.overview(namespace, Set.copyOf(names)::contains);
     }
 
-    /** Returns how much of {@link Limits#TOTAL_BYTES} is in use, as far as this node knows. It can exceed that limit. */
+    /** Returns the lowest of the cluster's memory budget, what the voters' heaps hold, and what this node's heap holds. */
+    public long limitBytes() {
+        return engine.client().callLocked(engine.client().heap()::limit);
+    }
+
+    /** Returns how much of {@link #limitBytes} is in use, as far as this node knows. It can exceed that limit. */
     public long usedBytes() {
         return engine.client().callLocked(engine.client().state()::usedBytes);
     }

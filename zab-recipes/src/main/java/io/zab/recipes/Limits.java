@@ -13,12 +13,13 @@ public final class Limits {
     /** The most holds, waiters, deliveries and workers that one session may have. */
     public static final int CLAIMS_PER_SESSION = 65_536;
 
-    /** The memory budget of all recipes together, in bytes. The configuration change log has its own budget. */
+    /** The default memory budget of all recipes together, in bytes; see {@link Coordination#limitBytes}. */
     public static final long TOTAL_BYTES = 256L << 20;
 
     /**
      * The memory that locks, semaphores, elections, barriers, jobs and workers can use together even if messages, keys
-     * and other data have filled {@link #TOTAL_BYTES}. It applies once every node runs zab 0.4.0 or later.
+     * and other data have filled {@link #TOTAL_BYTES}. A voter's small heap lowers it.
+     * It applies once every node runs zab 0.4.0 or later.
      */
     public static final long RESERVED_BYTES = 32L << 20;
 

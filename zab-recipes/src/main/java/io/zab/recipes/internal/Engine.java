@@ -14,6 +14,7 @@ import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.config.ConfigHandle;
 import io.zab.recipes.internal.config.ConfigState;
+import io.zab.recipes.internal.config.LockKeySweeper;
 import io.zab.recipes.internal.config.NamespacedConfig;
 import io.zab.recipes.internal.counter.CounterHandle;
 import io.zab.recipes.internal.counter.CounterState;
@@ -88,7 +89,9 @@ public final class Engine {
         client = new RecipeClient(state, host);
         locks = state.add(new LockState(state));
         queues = state.add(new QueueState(state, new DeadLetterLog(client)));
-        config = new ConfigHandle(client, state.add(new ConfigState(state)));
+        ConfigState keys = state.add(new ConfigState(state));
+        config = new ConfigHandle(client, keys);
+        client.observe(new LockKeySweeper(client, keys, locks));
         work = state.add(new WorkState(state));
         counters = state.add(new CounterState(state));
         latches = new Latches(client, state.add(new LatchState(state)));

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecipeMount extends RecipeThreads
         implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
     private static final int MOUNT_ID = 256;
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
     /**
      * A rejected write fails in its caller's thread, or rejections would crowd out the other callbacks. One in this many
@@ -123,6 +124,11 @@ public final class RecipeMount extends RecipeThreads
     }
 
     // ---- RecipeHost
+
+    @Override
+    public long heapBytes() {
+        return HEAP_BYTES;
+    }
 
     @Override
     public Set<Integer> voters() {

@@ -79,7 +79,7 @@ class MemoryBudgetTest {
 
         assertThat(fits(store.txn().put("a", new byte[1000]).delete("absent").commit()))
                 .isFalse();
-        Registration registration = store.register("a", new byte[1000]);
+        Registration registration = store.register("a", new byte[20_000]);
         assertThat(fits(registration.registered())).isFalse();
         assertThat(fits(queue("jobs").offer("job"))).isFalse();
         assertThat(cluster.await(store.get("a"))).isEmpty();
@@ -173,6 +173,12 @@ class MemoryBudgetTest {
                         .campaign()))
                 .isTrue();
         assertThat(fits(join().joined())).isTrue();
+        assertThat(fits(store.put(".locks/a", new byte[500])))
+                .as("it needs version 4")
+                .isFalse();
+        assertThat(fits(store.put("small:a", new byte[500])))
+                .as("it needs version 4")
+                .isFalse();
         assertThat(fits(queue("jobs").offer("job"))).isFalse();
         CompletableFuture<Boolean> ran = runJob();
         cluster.advance(Duration.ofSeconds(20));

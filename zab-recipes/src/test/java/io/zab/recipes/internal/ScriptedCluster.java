@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,6 +47,10 @@ public final class ScriptedCluster {
     private record Committed(Transaction transaction, Node proposer, Request request) {}
 
     private record Read(int point, Request request) {}
+
+    public Set<Integer> voters = new TreeSet<>(List.of(1, 2, 3));
+    /** The time that the leader gives to records. */
+    public Instant leaderTime = Instant.EPOCH;
 
     private final List<Committed> log = new ArrayList<>();
     private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -71,6 +76,8 @@ public final class ScriptedCluster {
         public boolean standalone;
         /** How far its wall clock is ahead. */
         public Duration skew = Duration.ZERO;
+
+        public long heapBytes = Long.MAX_VALUE;
 
         private final int id;
         private final Deque<Request> proposals = new ArrayDeque<>();
@@ -104,7 +111,12 @@ public final class ScriptedCluster {
 
         @Override
         public Set<Integer> voters() {
-            return nodes.keySet();
+            return voters;
+        }
+
+        @Override
+        public long heapBytes() {
+            return heapBytes;
         }
 
         @Override
@@ -166,7 +178,7 @@ public final class ScriptedCluster {
                         new Transaction(
                                 Zxid.of(epoch, ++counter),
                                 PeerId.of(id),
-                                Instant.EPOCH,
+                                leaderTime,
                                 ByteBuffer.wrap(request.record())),
                         this,
                         request));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the client goes silent, the node keeps the lock for 1.25 ttl. The factor allows for different clock rates.
  *   <li>If the node dies, closes or loses its session, the cluster frees the lock without regard to the client. So the
  *       node first stores the ttl in a <em>marker</em> key, and deletes it only in an orderly release. The next node to
- *       get the lock waits 1.25 ttl if it finds a marker.
+ *       get the lock waits 1.25 ttl if it finds a marker. The leader deletes a marker after the same wait.
  * </ol>
  */
 final class RemoteLock extends Handle {

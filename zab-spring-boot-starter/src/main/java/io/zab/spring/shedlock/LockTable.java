@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One configuration key per lock, whose value is the text "owner duration". The duration counts from the leader's time
- * of the write.
+ * of the write. The recipes know these keys and their format, so that they can delete the expired ones.
  *
  * <p>Each operation reads the row and then writes it only if it is unchanged. An owner is never reused, so an operation
  * that is repeated after an unknown outcome recognizes its own write. That write may have expired since, so the
@@ -46,7 +46,11 @@ final class LockTable {
             if (row != null && row.owner.equals(owner)) {
                 return write(name, row, owner, duration);
             }
-            return (row == null || hasExpired(row)) && write(name, row, owner, duration);
+            if (row == null) {
+                return write(name, null, owner, duration);
+            }
+            // The leader deletes expired rows, and may do so between the read and the write.
+            return hasExpired(row) && (write(name, row, owner, duration) || write(name, null, owner, duration));
         });
     }
 
@@ -108,11 +112,15 @@ final class LockTable {
 
     /** Reads the leader's clock by writing a key, so that the clock of this instance does not matter. */
     private boolean hasExpired(Row row) {
-        store.put(CLOCK, new byte[0]).join();
-        return store.get(CLOCK)
-                .join()
-                .filter(now -> !now.time().isBefore(row.expiry))
-                .isPresent();
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            store.put(CLOCK, new byte[0]).join();
+            // The leader deletes the key if this instance pauses here.
+            Entry now = store.get(CLOCK).join().orElse(null);
+            if (now != null) {
+                return !now.time().isBefore(row.expiry);
+            }
+        }
+        return false;
     }
 
     /** Like {@link #attempt}, but reports no success if the lock may have expired before the answer came. */

@@ -47,6 +47,7 @@ public final class RecipeClient {
     private final ReplicatedState state;
     private final RecipeHost host;
     private final Scheduler scheduler;
+    private final HeapMonitor heap;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
     private final List<VersionGate> gates = List.of(
@@ -68,7 +69,9 @@ public final class RecipeClient {
         this.state = state;
         this.host = host;
         this.scheduler = new Scheduler(host);
+        this.heap = new HeapMonitor(this, state);
         observers.add(announcer);
+        observers.add(heap);
     }
 
     // ---- Called by the host, which need not hold the monitor
@@ -100,8 +103,25 @@ public final class RecipeClient {
         return state.snapshot();
     }
 
+    /** If the heap is too small for both states, it drops the old one first, and all callers wait for the new one. */
     public void restore(DataInput in) throws IOException {
-        Runnable install = state.read(in);
+        synchronized (this) {
+            if (!heap.holdsTwoStates()) {
+                state.discard();
+                try {
+                    readAndInstall(in);
+                } catch (IOException | RuntimeException | Error e) {
+                    close("the node could not restore a snapshot (" + e + ")");
+                    throw e;
+                }
+                return;
+            }
+        }
+        readAndInstall(in);
+    }
+
+    private void readAndInstall(DataInput in) throws IOException {
+        Runnable install = state.read(in, heap::beforeRestore);
         synchronized (this) {
             install.run();
             leader.afterChange(true);
@@ -365,6 +385,10 @@ public final class RecipeClient {
 
     public RecipeHost host() {
         return host;
+    }
+
+    public HeapMonitor heap() {
+        return heap;
     }
 
     public Scheduler scheduler() {

@@ -39,6 +39,11 @@ public interface RecipeHost extends Platform {
             Duration proposeTimeout,
             IntSupplier payloadBytesMax) {}
 
+    /** Returns the maximum heap; {@link Long#MAX_VALUE} if it has no limit. Any thread. */
+    default long heapBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the ids of the voters, as far as this node knows. */
     default Set<Integer> voters() {
         return Set.of();

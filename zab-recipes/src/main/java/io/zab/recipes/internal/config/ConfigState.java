@@ -6,6 +6,8 @@ import io.zab.recipes.internal.config.ConfigCommand.Operation;
 import io.zab.recipes.internal.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.config.ConfigView.Revision;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.NamespaceUsage;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigState extends RecipeState<ConfigCommand> {
     static final byte CODE = 4;
+    /** A larger ephemeral value is data, which must not take the reserve from locks. */
+    private static final int RESERVED_VALUE_BYTES = 16 << 10;
 
     private final Table<String, KeyHistory> keys = new Table<>(
             Codec.strings(),
@@ -37,6 +41,10 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     /** The writes of the current record. */
     private final TreeMap<String, Version> writes = new TreeMap<>();
 
+    /** The permanent keys that are a {@link LockKey}. */
+    final TreeSet<String> lockKeys = new TreeSet<>();
+
+    private long reservedBytes;
     private @Nullable Revision lastRevision;
 
     public ConfigState(ReplicatedState state) {
@@ -53,7 +61,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         return lastRevision;
     }
 
-    private Version current(String key) {
+    Version current(String key) {
         return current(keys.get(key));
     }
 
@@ -142,7 +150,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
                 writes.remove(delete.key());
             }
         }
-        refusal = state.checkMemory(growth());
+        refusal = checkGrowth();
         if (refusal != null) {
             writes.clear();
             return refusal;
@@ -157,17 +165,52 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         return !(operation instanceof Operation.IfHeld held) || state.isHeld(held.claim(), held.item(), held.token());
     }
 
-    private long growth() {
-        long bytes = 0;
+    private @Nullable Refusal checkGrowth() {
+        long total = 0;
+        boolean reserved = state.has(Feature.BUDGET);
         for (Map.Entry<String, Version> write : writes.entrySet()) {
-            String key = write.getKey();
-            KeyHistory before = keys.get(key);
-            bytes += write.getValue().present()
-                    ? Table.charge(key) + KeyHistory.versionBytesAfter(before, write.getValue())
-                    : 0;
-            bytes -= before != null && before.current().present() ? before.charge(key) : 0;
+            total += growth(write.getKey(), write.getValue());
+            reserved = reserved && (!write.getValue().present() || usesReserve(write.getKey(), write.getValue()));
         }
-        return bytes;
+        if (reserved && state.fitsReserve(reservedBytes + total)) {
+            return null;
+        }
+        if (writes.size() == 1) {
+            return state.checkMemory(writes.firstKey(), total);
+        }
+        Map<String, Long> byNamespace = new TreeMap<>();
+        writes.forEach(
+                (key, version) -> byNamespace.merge(NamespaceUsage.namespaceOf(key), growth(key, version), Long::sum));
+        Refusal refusal = null;
+        for (Map.Entry<String, Long> own : byNamespace.entrySet()) {
+            refusal = Checks.first(refusal, state.budget().check(own.getKey(), own.getValue(), total));
+        }
+        return refusal;
+    }
+
+    private long growth(String key, Version written) {
+        KeyHistory before = keys.get(key);
+        return (written.present() ? Table.charge(key) + KeyHistory.versionBytesAfter(before, written) : 0)
+                - (before != null && before.current().present() ? before.charge(key) : 0);
+    }
+
+    private static boolean usesReserve(String key, Version version) {
+        return version.present()
+                && version.value().length <= RESERVED_VALUE_BYTES
+                && (version.session() != 0 || LockKey.of(key) != null);
+    }
+
+    private void indexReserved(String key, @Nullable KeyHistory before, KeyHistory after) {
+        if (before != null && usesReserve(key, before.current())) {
+            reservedBytes -= before.charge(key);
+            lockKeys.remove(key);
+        }
+        if (usesReserve(key, after.current())) {
+            reservedBytes += after.charge(key);
+            if (after.current().session() == 0) {
+                lockKeys.add(key);
+            }
+        }
     }
 
     private Object rollback(ConfigCommand.Rollback rollback) {
@@ -210,6 +253,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             Version after = write.getValue();
             KeyHistory history = KeyHistory.after(earlier, after);
             keys.put(key, history);
+            indexReserved(key, earlier, history);
             moveOwnership(key, before.session(), after.session());
             changes.add(new KeyChange(key, before, after));
             charge += Table.charge(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
@@ -259,6 +303,9 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     protected void reindex() {
         lastRevision = null;
         ephemeralKeys.clear();
+        lockKeys.clear();
+        reservedBytes = 0;
+        keys.rows().forEach(row -> indexReserved(row.key(), null, row.value()));
         keys.rows()
                 .forEach(
                         row -> moveOwnership(row.key(), 0, row.value().current().session()));

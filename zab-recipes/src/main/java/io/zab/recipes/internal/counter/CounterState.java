@@ -41,7 +41,7 @@ public final class CounterState extends RecipeState<CounterState.Command> {
         String name = command.name();
         long value = valueOf(name);
         Refusal refusal = Checks.first(
-                state.checkName(Kind.COUNTER, name), state.checkMemory(value == 0 ? Table.charge(name) : 0));
+                state.checkName(Kind.COUNTER, name), state.checkMemory(name, value == 0 ? Table.charge(name) : 0));
         if (refusal != null) {
             return refusal;
         }

@@ -237,7 +237,7 @@ public final class JobState extends RecipeState<JobCommand> {
                 Checks.name("name", name),
                 Checks.name("schedule's description", join.schedule()),
                 checkOwner(name, join.schedule(), application, origin),
-                state.checkReserve(moreBytes));
+                state.checkReserve(name, moreBytes));
         if (refusal != null) {
             return refusal;
         }
@@ -397,7 +397,7 @@ public final class JobState extends RecipeState<JobCommand> {
         if (job == null) {
             job = JobRow.NEW;
             Refusal refusal = action == JobCommand.Action.PAUSE
-                    ? Checks.first(Checks.name("name", name), state.checkReserve(charge(name, job)))
+                    ? Checks.first(Checks.name("name", name), state.checkReserve(name, charge(name, job)))
                     : unknown(name);
             if (refusal != null) {
                 return refusal;

@@ -107,7 +107,7 @@ public final class LatchState extends RecipeState<LatchState.Command> {
         if (arrived == countDown.count() || participants.get(participant) != null) {
             return true;
         }
-        refusal = state.checkMemory(Table.charge(name) + Table.charge(name + participant.name()));
+        refusal = state.checkMemory(name, Table.charge(name) + Table.charge(name + participant.name()));
         if (refusal != null) {
             return refusal;
         }

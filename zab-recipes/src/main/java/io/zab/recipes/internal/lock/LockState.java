@@ -112,7 +112,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
                 new LeaderInfo(state.sessions().peerOf(leader), request.token(), extension.payloadOf(request)));
     }
 
-    List<Holder> holders(String name) {
+    public List<Holder> holders(String name) {
         return holdingClaims(name)
                 .map(claim -> {
                     Request request = requests.require(claim);

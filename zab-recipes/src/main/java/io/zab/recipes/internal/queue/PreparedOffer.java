@@ -152,7 +152,7 @@ public final class PreparedOffer {
                     keys += next.key == null ? 0 : times;
                     heap += times * next.heapBytes();
                     refusal = next.checkBounds(messages, bytes, keys);
-                    refusal = refusal != null ? refusal : first.client.state().checkMemory(heap);
+                    refusal = refusal != null ? refusal : first.client.state().checkMemory(first.queue(), heap);
                 }
                 accepted += refusal == null ? 1 : 0;
             }

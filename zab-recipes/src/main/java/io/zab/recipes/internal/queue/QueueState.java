@@ -172,7 +172,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
                 Checks.value(offer.value()),
                 Checks.delay("delay", offer.delayNanos()),
                 checkCapacity(offer),
-                state.checkMemory(2 * Table.charge(offer.queue()) + offer.value().length + keyBytes));
+                state.checkMemory(offer.queue(), 2 * Table.charge(offer.queue()) + offer.value().length + keyBytes));
         if (refusal != null) {
             return refusal;
         }

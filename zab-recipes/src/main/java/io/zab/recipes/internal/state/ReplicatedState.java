@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ public final class ReplicatedState {
             List.of(new Upgrade(this, FIRST_CODE_OF_VERSION_3), new Upgrade(this, FIRST_CODE_OF_VERSION_4));
     private final Applications applications = new Applications(this);
     private final NameOrigins origins = new NameOrigins(this);
+    private final Budget budget = new Budget(this);
     private NamespaceUsage usage = new NamespaceUsage();
     private int version = 1;
 
@@ -58,6 +60,7 @@ public final class ReplicatedState {
 
     public ReplicatedState() {
         add(timers);
+        add(budget);
         add(sessions);
         upgrades.forEach(this::add);
         add(applications);
@@ -198,6 +201,10 @@ public final class ReplicatedState {
         return parts.stream().anyMatch(part -> part.kindOf(name) != null);
     }
 
+    public Budget budget() {
+        return budget;
+    }
+
     public NamespaceUsage usage() {
         return usage;
     }
@@ -214,17 +221,18 @@ public final class ReplicatedState {
         return bytes;
     }
 
+    /** Returns the heap that the charged rows take at most. */
+    public long footprint() {
+        return usedBytes() + usage.padding();
+    }
+
+    /** Checks growth that no namespace is charged for. */
     public @Nullable Refusal checkMemory(long moreBytes) {
-        if (moreBytes <= 0) {
-            return null;
-        }
-        long used = usedBytes();
-        return used + moreBytes <= Limits.TOTAL_BYTES
-                ? null
-                : new Refusal(
-                        Refusal.Cause.MEMORY,
-                        "the recipes use " + used + " bytes, this needs " + moreBytes + " more, and the limit is "
-                                + Limits.TOTAL_BYTES + ". Consume messages or delete keys, then try again");
+        return budget.checkTotal(moreBytes);
+    }
+
+    public @Nullable Refusal checkMemory(String name, long moreBytes) {
+        return budget.check(NamespaceUsage.namespaceOf(name), moreBytes, moreBytes);
     }
 
     /** Counts a table against {@link Limits#RESERVED_BYTES} too. Its new rows must pass {@link #checkReserve}. */
@@ -236,9 +244,17 @@ public final class ReplicatedState {
      * Like {@link #checkMemory}, but also admits what fits into the reserve. The reserve is counted apart, because the
      * retry timers and deliveries of a full queue can exceed the budget by more than any fixed margin.
      */
+    public @Nullable Refusal checkReserve(String name, long moreBytes) {
+        return fitsReserve(moreBytes) ? null : checkMemory(name, moreBytes);
+    }
+
+    /** Like {@link #checkReserve(String, long)}, for growth that no namespace is charged for. */
     public @Nullable Refusal checkReserve(long moreBytes) {
-        boolean fits = has(Feature.MEMORY_RESERVE) && bytesOf(reserved) + moreBytes <= Limits.RESERVED_BYTES;
-        return fits ? null : checkMemory(moreBytes);
+        return fitsReserve(moreBytes) ? null : checkMemory(moreBytes);
+    }
+
+    public boolean fitsReserve(long moreBytes) {
+        return has(Feature.MEMORY_RESERVE) && bytesOf(reserved) + moreBytes <= budget.reserve();
     }
 
     // ---- Claims
@@ -254,7 +270,9 @@ public final class ReplicatedState {
         long bytes = needsMemory ? 2 * Table.charge(name) : 0;
         return refusal != null
                 ? refusal
-                : Checks.first(checkName(kind, name), kind == Kind.QUEUE ? checkMemory(bytes) : checkReserve(bytes));
+                : Checks.first(
+                        checkName(kind, name),
+                        kind == Kind.QUEUE ? checkMemory(name, bytes) : checkReserve(name, bytes));
     }
 
     /** Checks that the proposer may add this claim, whatever it is for. */
@@ -320,12 +338,16 @@ public final class ReplicatedState {
     public Snapshot snapshot() {
         long at = zxid;
         int written = version;
+        long footprint = footprint();
         boolean optional = tables(written, true).stream().anyMatch(table -> table.isOptional() && table.size() > 0);
         List<Snapshot> views =
                 tables(written, optional).stream().map(Section::snapshot).toList();
         return out -> {
             out.writeInt(optional ? written | WITH_OPTIONAL : written);
             out.writeLong(at);
+            if (written >= Feature.BUDGET.version()) {
+                out.writeLong(footprint);
+            }
             for (Snapshot view : views) {
                 view.writeTo(out);
             }
@@ -334,6 +356,11 @@ public final class ReplicatedState {
 
     /** Reads a snapshot without touching the state, so it needs no lock. Returns the action that installs it. */
     public Runnable read(DataInput in) throws IOException {
+        return read(in, footprint -> {});
+    }
+
+    /** @param beforeRows receives the {@link #footprint} of a snapshot of version 4 or later */
+    public Runnable read(DataInput in, LongConsumer beforeRows) throws IOException {
         int header = in.readInt();
         int stored = header & ~WITH_OPTIONAL;
         if (stored < 1 || stored > VERSION) {
@@ -341,6 +368,9 @@ public final class ReplicatedState {
                     + ", and this node reads only up to version " + VERSION + ". Upgrade zab-recipes");
         }
         long at = in.readLong();
+        if (stored >= Feature.BUDGET.version()) {
+            beforeRows.accept(in.readLong());
+        }
         List<Runnable> installs = new ArrayList<>();
         List<Section> present = tables(stored, header != stored);
         for (Section table : tables(VERSION, true)) {
@@ -356,6 +386,12 @@ public final class ReplicatedState {
             changedClaims.clear();
             parts.forEach(RecipeState::reindex);
         };
+    }
+
+    /** Frees the heap for a snapshot. The state is unusable until that is installed. */
+    public void discard() {
+        tables(VERSION, true).forEach(Section::clear);
+        parts.forEach(RecipeState::reindex);
     }
 
     private List<Section> tables(int ofVersion, boolean withOptional) {

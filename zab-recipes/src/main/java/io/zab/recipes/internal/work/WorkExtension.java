@@ -128,7 +128,7 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
         Refusal refusal = Checks.first(
                 Checks.name("worker name", command.worker()),
                 Checks.delay("grace period", command.graceNanos()),
-                state.checkReserve(charge(name) + 2 * Table.charge(join.group())));
+                state.checkReserve(join.group(), charge(name) + 2 * Table.charge(join.group())));
         Object result = refusal != null ? refusal : work.apply(join);
         if (!(result instanceof Refusal)) {
             Named row = new Named(name, command.graceNanos(), state.zxid());

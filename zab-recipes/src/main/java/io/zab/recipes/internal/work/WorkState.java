@@ -210,7 +210,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         return index != null && index.items.size() >= Limits.GROUP_ITEMS
                 ? Refusal.limit(Kind.WORK_GROUP.named(put.group()) + " has " + Limits.GROUP_ITEMS
                         + " items, which is the limit. Remove items, or use another group")
-                : state.checkMemory(Table.charge(put.group()) + charge(put.group(), put.item()));
+                : state.checkMemory(put.group(), Table.charge(put.group()) + charge(put.group(), put.item()));
     }
 
     private @Nullable Refusal checkSettings(String group, Settings settings) {

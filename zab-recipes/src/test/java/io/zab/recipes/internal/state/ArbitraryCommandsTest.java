@@ -55,6 +55,7 @@ class ArbitraryCommandsTest {
     /** The command types, by the code of their part. */
     private static final SortedMap<Integer, Class<?>> COMMANDS = new TreeMap<>(Map.ofEntries(
             Map.entry(0, Timers.Tick.class),
+            Map.entry(72, Budget.Command.class),
             Map.entry(1, Sessions.Command.class),
             Map.entry(2, LockState.Acquire.class),
             Map.entry(3, QueueCommand.class),
@@ -90,7 +91,15 @@ class ArbitraryCommandsTest {
     @Test
     void arbitraryCommandsNeverThrowAndRefusalsChangeNothing() throws Exception {
         Set<Class<?>> accepted = new HashSet<>();
-        for (int seed = 0; seed < 10; seed++) {
+        List<Class<?>> rare = List.of(
+                JobCommand.Finish.class,
+                Applications.Announce.class,
+                AttemptCommand.ConsumerTake.class,
+                TimedOffers.Command.Release.class,
+                LockExtension.Command.Revoke.class,
+                OwnBoundsCommand.KeyedOffer.class,
+                WorkExtension.Command.JoinAs.class);
+        for (int seed = 0; seed < (accepted.containsAll(rare) ? 10 : 50); seed++) {
             random = new Random(seed);
             counter = 0;
             live = newState();
@@ -123,14 +132,7 @@ class ArbitraryCommandsTest {
         assertThat(accepted)
                 .as("kinds of command that changed the state")
                 .hasSizeGreaterThan(30)
-                .contains(
-                        JobCommand.Finish.class,
-                        Applications.Announce.class,
-                        AttemptCommand.ConsumerTake.class,
-                        TimedOffers.Command.Release.class,
-                        LockExtension.Command.Revoke.class,
-                        OwnBoundsCommand.KeyedOffer.class,
-                        WorkExtension.Command.JoinAs.class);
+                .containsAll(rare);
     }
 
     private ReplicatedState newState() {
@@ -232,6 +234,8 @@ class ArbitraryCommandsTest {
             case "occurrence" -> random.nextInt(20);
             case "next" -> 20 + random.nextInt(20);
             case "epoch" -> 1;
+            case "bytes", "capacity" -> random.nextInt(10) == 0 ? 20_000 : 1 << 30;
+            case "storeBytes" -> random.nextInt(1000);
             case "time" -> counter;
             case "seen" -> live.zxid();
             case "session" -> session == null ? 0 : session.id();

@@ -1,0 +1,215 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.collect.PersistentMap;
+import io.zab.recipes.Limits;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how far the state may grow. A part of mount version 4; until then the limit is {@link Limits#TOTAL_BYTES}.
+ *
+ * <p>The voters report their heaps through the log, so all nodes refuse the same records. Lowering a limit removes
+ * nothing. Small namespaces share a margin above the limit, and none of them takes more than it leaves free.
+ */
+public final class Budget extends RecipeState<Budget.Command> {
+    /** Restores the default budget, or removes a quota. */
+    public static final long UNSET = -1;
+
+    public static final long BYTES_MAX = 1L << 50;
+
+    private static final int NAMESPACES_MAX = 1024;
+    private static final int MARGIN_DIVISOR = 8;
+    private static final long RESERVE_MIN_BYTES = 1 << 20;
+
+    public sealed interface Command {
+        @Tag(1)
+        record SetBudget(long bytes) implements Command {}
+
+        @Tag(2)
+        record SetQuota(String namespace, long bytes) implements Command {}
+
+        @Tag(3)
+        record ReportHeap(Heap heap) implements Command {}
+
+        /** The peer is no longer a voter. */
+        @Tag(4)
+        record ForgetHeap(int peer) implements Command {}
+    }
+
+    /**
+     * @param capacity the state that a node's heap can hold, in bytes
+     * @param storeBytes how much of that the server's key-value store takes
+     */
+    public record Heap(long capacity, long storeBytes) {
+        public long free() {
+            return capacity - storeBytes;
+        }
+    }
+
+    /** One row at most, under key 0. */
+    private final Table<Long, Long> setting = new Table<>(Codec.longs(), Codec.longs(), (key, bytes) -> 0);
+
+    private final Table<String, Long> quotas = new Table<>(Codec.strings(), Codec.longs(), (namespace, bytes) -> 0);
+    private final Table<Long, Heap> heaps = new Table<>(Codec.longs(), Codec.records(Heap.class), (peer, heap) -> 0);
+    private Heap smallest = new Heap(BYTES_MAX, 0);
+    private long smallestPeer;
+
+    Budget(ReplicatedState state) {
+        super(state, 72, Codec.records(Command.class));
+    }
+
+    public long configured() {
+        Long bytes = setting.get(0L);
+        return bytes == null ? Limits.TOTAL_BYTES : bytes;
+    }
+
+    /** Returns the lower of the budget and what the smallest voter's heap holds. */
+    public long limit() {
+        return limitWith(smallest);
+    }
+
+    public long limitWith(Heap heap) {
+        return Math.max(0, Math.min(configured(), heap.free() - state.usage().padding()));
+    }
+
+    public Heap smallestHeap() {
+        return smallest;
+    }
+
+    /** Returns the voter whose heap keeps the limit below the budget, or null. */
+    public @Nullable Long limitingVoter() {
+        return limit() < configured() ? smallestPeer : null;
+    }
+
+    public @Nullable Long quotaOf(String namespace) {
+        return quotas.get(namespace);
+    }
+
+    public PersistentMap<String, Long> quotas() {
+        return quotas.rows();
+    }
+
+    public PersistentMap<Long, Heap> heaps() {
+        return heaps.rows();
+    }
+
+    long reserve() {
+        return Math.max(RESERVE_MIN_BYTES, Math.min(Limits.RESERVED_BYTES, smallest.capacity() / MARGIN_DIVISOR));
+    }
+
+    /** Checks a record that adds {@code ownBytes} to a namespace, and {@code totalBytes} to the whole state. */
+    public @Nullable Refusal check(String namespace, long ownBytes, long totalBytes) {
+        if (ownBytes <= 0) {
+            return null;
+        }
+        Long quota = quotas.get(namespace);
+        long used = state.usage().of(namespace);
+        if (quota != null && used + ownBytes > quota) {
+            return new Refusal(
+                    Refusal.Cause.MEMORY,
+                    "namespace " + Checks.quote(namespace) + " uses " + used + " bytes, this needs " + ownBytes
+                            + " more, and its quota is " + quota
+                            + ". Consume messages, delete keys or raise the quota");
+        }
+        Refusal full = checkTotal(totalBytes);
+        return full != null && state.has(Feature.BUDGET) && fitsMargin(used, totalBytes) ? null : full;
+    }
+
+    @Nullable
+    Refusal checkTotal(long moreBytes) {
+        if (moreBytes <= 0 || state.usedBytes() + moreBytes <= limit()) {
+            return null;
+        }
+        return new Refusal(
+                Refusal.Cause.MEMORY,
+                "the recipes use " + state.usedBytes() + " bytes, this needs " + moreBytes + " more, and the limit is "
+                        + limit()
+                        + (limitingVoter() == null
+                                ? ". Consume messages, delete keys or raise the budget"
+                                : ", because the heap of voter " + smallestPeer
+                                        + " holds no more. Consume messages, delete keys or raise its -Xmx"));
+    }
+
+    private boolean fitsMargin(long used, long moreBytes) {
+        NamespaceUsage usage = state.usage();
+        long margin = Math.min(configured(), smallest.capacity()) / MARGIN_DIVISOR;
+        // Names that have an id before a colon look like thousands of small namespaces.
+        boolean crowded = usage.all().size() >= NAMESPACES_MAX;
+        if (used + moreBytes > margin / 2 || (crowded && used == 0)) {
+            return false;
+        }
+        long taken = usage.total() - limit();
+        if (!crowded) {
+            // After a limit was lowered, the large namespaces alone can exceed it by more than the margin.
+            taken = Math.min(
+                    taken,
+                    usage.all().values().stream()
+                            .mapToLong(bytes -> bytes < margin ? bytes : 0)
+                            .sum());
+        }
+        return used + moreBytes <= margin - taken - moreBytes;
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        if (command instanceof Command.SetBudget set) {
+            return update(setting, 0L, set.bytes());
+        } else if (command instanceof Command.SetQuota set) {
+            if (!NamespaceUsage.namespaceOf(set.namespace() + ":").equals(set.namespace())) {
+                return Refusal.invalid("the namespace is " + Checks.quote(set.namespace())
+                        + ". Use at most 64 ASCII letters, digits, dots, hyphens and underscores");
+            }
+            return set.bytes() != UNSET && quotas.size() >= NAMESPACES_MAX && quotaOf(set.namespace()) == null
+                    ? Refusal.limit("the cluster has " + NAMESPACES_MAX + " quotas, which is the limit. Remove one")
+                    : update(quotas, set.namespace(), set.bytes());
+        } else if (command instanceof Command.ReportHeap report) {
+            Refusal refusal = Checks.first(
+                    Checks.range("capacity", report.heap().capacity(), 0, BYTES_MAX),
+                    Checks.range("storeBytes", report.heap().storeBytes(), 0, BYTES_MAX));
+            if (refusal != null) {
+                return refusal;
+            }
+            heaps.put((long) state.proposer(), report.heap());
+        } else {
+            heaps.remove((long) ((Command.ForgetHeap) command).peer());
+        }
+        reindex();
+        return true;
+    }
+
+    private static <K extends Comparable<K>> Object update(Table<K, Long> table, K key, long bytes) {
+        if (bytes == UNSET) {
+            return table.remove(key) != null;
+        }
+        Refusal refusal = Checks.range("size", bytes, 0, BYTES_MAX);
+        if (refusal != null) {
+            return refusal;
+        }
+        table.put(key, bytes);
+        return true;
+    }
+
+    @Override
+    protected void reindex() {
+        smallest = new Heap(BYTES_MAX, 0);
+        smallestPeer = 0;
+        for (PersistentMap.Node<Long, Heap> row : heaps.rows()) {
+            if (row.value().free() < smallest.free()) {
+                smallest = row.value();
+                smallestPeer = row.key();
+            }
+        }
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return List.of(setting, quotas, heaps);
+    }
+
+    @Override
+    protected List<Table<?, ?>> chargedTables() {
+        return List.of();
+    }
+}
