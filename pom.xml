@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.zab</groupId>
@@ -481,6 +482,7 @@
                 <include>src/*/java/**/*.java</include>
                 <include>zab-*/src/*/java/**/*.java</include>
                 <include>zab-*/src/test/consumer/**/*.java</include>
+                <include>samples/*/src/**/*.java</include>
                 <include>compatibility/*.java</include>
               </includes>
               <!-- Also sorts imports and removes unused ones. -->

@@ -1,7 +1,9 @@
 """Gives MkDocs the repository's own layout, so that the same Markdown works in a clone and on the site."""
 
+import io
 import posixpath
 import re
+import zipfile
 from pathlib import Path
 
 from mkdocs.exceptions import PluginError
@@ -47,12 +49,22 @@ def on_files(files, config):
             if path.endswith(".md"):
                 pending += links(path, (ROOT / path).read_text("utf-8"))
 
+    for sample in ROOT.glob("samples/*/pom.xml"):
+        files.append(File.generated(config, f"samples/{sample.parent.name}.zip", content=zip_project(sample.parent)))
     add_folder(files, config, "mermaid", ROOT / "target/mermaid/package")
     index = "# Javadoc\n\nMost applications start with the Javadoc of `Zab`.\n\n"
     for module, folder in JAVADOC.items():
         add_folder(files, config, f"javadoc/{module}", folder)
         index += f"- [{module}]({module}/index.html)\n"
     files.append(File.generated(config, "javadoc/index.md", content=index))
+
+
+def zip_project(folder):
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for source in [folder / "pom.xml", *sorted(folder.glob("src/**/*"))]:
+            archive.write(source, source.relative_to(folder.parent))
+    return content.getvalue()
 
 
 def add_folder(files, config, prefix, folder):
@@ -71,7 +83,9 @@ def on_page_markdown(markdown, page, config, files):
 
     def link_file(link):
         path = resolve(here, link[2])
-        if (ROOT / path).is_dir():
+        if path + ".zip" in files.src_uris:
+            path += ".zip"
+        elif (ROOT / path).is_dir():
             return f"{link[1]} (`{path}` in the repository)"
         return f"[{link[1]}]({get_relative_url(path, here)}{link[3] or ''})"
 

@@ -25,7 +25,8 @@ class PagesTest {
 
     @Test
     void everyJavaExampleIsAnExcerptOfACompiledSource() {
-        List<String> sources = Stream.of("zab-server/src", "zab-examples/src", "zab-spring-boot-starter/src/test")
+        List<String> sources = Stream.of(
+                        "samples", "zab-server/src", "zab-examples/src", "zab-spring-boot-starter/src/test")
                 .flatMap(folder -> files(ROOT.resolve(folder), ".java"))
                 .map(PagesTest::read)
                 .toList();

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +32,10 @@ final class ChildProcess implements AutoCloseable {
     private final Path log;
 
     ChildProcess(Path directory, List<String> command) throws IOException {
+        this(directory, Map.of(), command);
+    }
+
+    private ChildProcess(Path directory, Map<String, String> variables, List<String> command) throws IOException {
         log = Files.createTempFile(directory, "output", ".log");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -38,16 +43,21 @@ final class ChildProcess implements AutoCloseable {
                 .redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().merge("MAVEN_OPTS", QUICK_START.get(0), (given, added) -> given + " " + added);
+        builder.environment().putAll(variables);
         process = builder.start();
     }
 
     static ChildProcess java(Path directory, String... arguments) throws IOException {
+        return java(directory, Map.of(), arguments);
+    }
+
+    static ChildProcess java(Path directory, Map<String, String> variables, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(QUICK_START);
         command.add("-Xmx256m");
         command.addAll(List.of(arguments));
-        return new ChildProcess(directory, command);
+        return new ChildProcess(directory, variables, command);
     }
 
     /** Runs the Maven that runs this test, and requires that it succeeds. */

@@ -11,7 +11,7 @@ import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
 import org.xml.sax.InputSource;
 
-/** Installs zab into a temporary Maven repository, and builds the applications in src/test/consumer against it. */
+/** Installs zab into a temporary Maven repository, and builds samples and src/test/consumer against it. */
 final class ConsumerProject {
     static final List<String> LIBRARIES = List.of(
             "zab-core",
@@ -29,11 +29,13 @@ final class ConsumerProject {
     private final Path directory;
     private final Path repository;
     private final String version;
+    private final Path group;
 
     ConsumerProject(Path directory) throws Exception {
         this.directory = directory;
         this.repository = directory.resolve("repository");
         this.version = read(ROOT.resolve("pom.xml"), "version");
+        this.group = Path.of(read(ROOT.resolve("pom.xml"), "groupId").replace('.', '/'));
         linkRepository();
         install();
         buildApplications();
@@ -46,7 +48,7 @@ final class ConsumerProject {
 
     /** Returns an installed file. The suffix is {@code .pom} or {@code -sources.jar}, for example. */
     Path installed(String artifact, String suffix) {
-        return repository.resolve(Path.of("io", "zab", artifact, version, artifact + "-" + version + suffix));
+        return repository.resolve(group).resolve(Path.of(artifact, version, artifact + "-" + version + suffix));
     }
 
     Path target(String application) {
@@ -58,13 +60,18 @@ final class ConsumerProject {
         // Surefire sets the property.
         Path outer =
                 Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
-        linkChildren(outer, repository, "io");
-        linkChildren(outer.resolve("io"), repository.resolve("io"), "zab");
+        Path level = Path.of("");
+        for (Path name : group) {
+            if (Files.isDirectory(outer.resolve(level))) {
+                linkChildren(outer.resolve(level), repository.resolve(level), name.toString());
+            }
+            level = level.resolve(name);
+        }
     }
 
     /** Removes the links before JUnit deletes the directory, because it warns about each of them. */
     void unlinkRepository() throws IOException {
-        try (Stream<Path> files = Files.walk(repository, 2)) {
+        try (Stream<Path> files = Files.walk(repository, group.getNameCount())) {
             for (Path link : files.filter(Files::isSymbolicLink).toList()) {
                 Files.delete(link);
             }
@@ -109,11 +116,11 @@ final class ConsumerProject {
     }
 
     private void buildApplications() throws Exception {
-        List<String> modules = new ArrayList<>(List.of(copyApplication("plain", "")));
+        List<String> modules = new ArrayList<>(List.of(copySample("plain", "plain"), copySample("quarkus", "quarkus")));
         for (String boot : bootVersions()) {
             modules.add(copyApplication("minimal", boot));
             modules.add(copyApplication("billing", boot));
-            modules.add(copyApplication("shop", boot));
+            modules.add(copyShop(boot));
             modules.add(copyApplication("outbox", boot));
         }
         Path consumer = directory.resolve("consumer");
@@ -128,7 +135,26 @@ final class ConsumerProject {
                 </project>
                 """.formatted(
                         modules.stream().collect(Collectors.joining("</module><module>", "<module>", "</module>"))));
-        ChildProcess.maven(consumer, repository, "package");
+        ChildProcess.maven(
+                consumer, repository, "-Paot", "-DincludeScope=test", "-Dquarkus.analytics.disabled=true", "package");
+    }
+
+    private String copySample(String name, String module) throws IOException {
+        for (String part : List.of("pom.xml", "src")) {
+            copy(ROOT.resolve(Path.of("samples", name, part)), target(module).resolveSibling(part));
+        }
+        return module;
+    }
+
+    private String copyShop(String boot) throws IOException {
+        String module = copySample("spring-boot", "shop-" + boot);
+        Path pom = target(module).resolveSibling("pom.xml");
+        Files.writeString(
+                pom,
+                Files.readString(pom)
+                        .replaceFirst("<version>[^<]*", "<version>" + boot)
+                        .replace(">shop<", ">" + module + "<"));
+        return module;
     }
 
     private String copyApplication(String name, String boot) throws Exception {
@@ -136,7 +162,7 @@ final class ConsumerProject {
                 read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "shedlock.version" : "shedlock-7.version");
         String modulith =
                 read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "modulith.version" : "modulith-2.version");
-        String module = boot.isEmpty() ? name : name + "-" + boot;
+        String module = name + "-" + boot;
         Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
         copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());
         Files.writeString(

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -89,15 +90,60 @@ class ConsumerProjectTest {
     }
 
     @Test
-    void plainApplicationRunsAndGetsNoTestLibraryOrLogger() throws Exception {
+    void plainApplicationRunsAndGetsNoTestLibraryOrFurtherLogger() throws Exception {
         Path target = project.target("plain");
         assertThat(ConsumerProject.list(target.resolve("dependency")))
                 .map(jar -> jar.getFileName().toString())
-                .allMatch(jar -> jar.matches("(zab|netty|protobuf-java|slf4j-api|jspecify)-.*"));
+                .allMatch(
+                        jar -> jar.matches("(zab|netty|protobuf-java|slf4j-api|slf4j-simple|cron-utils|jspecify)-.*"));
 
         String classPath = target.resolve("classes") + File.pathSeparator + target.resolve("dependency/*");
-        try (ChildProcess plain = ChildProcess.java(directory, "-cp", classPath, "example.plain.PlainApplication")) {
-            assertThat(plain.awaitExit(0)).contains("Node 1 holds the lock");
+        assertWritesReportsAloneAndAsAVoter("-cp", classPath, "example.plain.PlainApplication");
+    }
+
+    @Test
+    void quarkusApplicationRunsAJobAndAConsumer() throws Exception {
+        assertWritesReportsAloneAndAsAVoter(
+                "-jar",
+                project.target("quarkus").resolve("quarkus-app/quarkus-run.jar").toString());
+    }
+
+    private void assertWritesReportsAloneAndAsAVoter(String... arguments) throws Exception {
+        for (Map<String, String> variables : List.of(
+                Map.of("ZAB_STANDALONE", "true", "ZAB_DATA_DIR", "data"),
+                Map.of(
+                        "ZAB_ID",
+                        "1",
+                        "ZAB_PEERS",
+                        Contexts.peers(1),
+                        "ZAB_TLS_ENABLED",
+                        "false",
+                        "ZAB_DATA_DIR",
+                        "voter"))) {
+            try (ChildProcess sample = ChildProcess.java(directory, variables, arguments)) {
+                sample.awaitOutput("Writing the report on sales");
+                sample.terminate();
+                assertThat(sample.awaitExit(SIGTERM_STATUS)).doesNotContain("ERROR");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void jobAndListenerRunInAotMode(String boot) throws Exception {
+        try (ChildProcess shop = ChildProcess.java(
+                directory,
+                "-Dspring.aot.enabled=true",
+                "-jar",
+                jar("shop", boot).toString(),
+                "--zab.standalone=true",
+                "--reports.cron=* * * * * *",
+                "--server.address=127.0.0.1",
+                "--server.port=0")) {
+            shop.awaitOutput("AOT-processed");
+            shop.send("POST", "/orders", "{\"items\":2}");
+            shop.awaitOutput("Shipping Order[id=null, items=2, placed=null]");
+            shop.awaitOutput("Writing the report");
         }
     }
 

@@ -9,6 +9,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The jars that the build copies to target/dependency. -->
+    <includeScope>runtime</includeScope>
   </properties>
 
   <dependencyManagement>
@@ -16,7 +18,7 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-bom</artifactId>
-        <version>@zab.version@</version>
+        <version>0.5.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -26,15 +28,17 @@
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
-      <artifactId>zab-recipes</artifactId>
+      <artifactId>zab-embedded</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-transport-netty</artifactId>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.17</version>
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -5,12 +5,12 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>@boot.version@</version>
+    <version>4.0.10</version>
     <relativePath/>
   </parent>
 
   <groupId>example</groupId>
-  <artifactId>shop-@boot.version@</artifactId>
+  <artifactId>shop</artifactId>
   <version>1</version>
 
   <dependencyManagement>
@@ -18,7 +18,7 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-bom</artifactId>
-        <version>@zab.version@</version>
+        <version>0.5.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -30,6 +30,7 @@
       <groupId>io.zab</groupId>
       <artifactId>zab-spring-boot-starter</artifactId>
     </dependency>
+    <!-- Only zab.zookeeper.enabled=true needs this dependency. -->
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-zookeeper</artifactId>
@@ -58,4 +59,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>aot</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>process-aot</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
