@@ -885,6 +885,38 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
         default: {$ref: '#/components/responses/Failure'}
+  /console/purge/{kind}:
+    get:
+      operationId: consolePreviewPurge
+      summary: Describe what a purge would delete.
+      tags: [console]
+      x-right: read
+      parameters:
+        - $ref: '#/components/parameters/purgeKind'
+        - $ref: '#/components/parameters/listName'
+        - $ref: '#/components/parameters/purgePrefix'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PurgePreview'}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: consolePurge
+      summary: Delete the entries that a GET with the same parameters has described.
+      tags: [console]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/purgeKind'
+        - $ref: '#/components/parameters/listName'
+        - $ref: '#/components/parameters/purgePrefix'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {type: object, properties: {count: {type: integer, format: int64}}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /console/set:
     post:
       operationId: consoleSet
@@ -987,7 +1019,9 @@ components:
       name: list
       in: path
       required: true
-      description: One of jobs, queues, holds, settings, dead and history. The last two need a name.
+      description: >
+        One of instances, jobs, queues, backlogs, holds, settings, usage, messages, dead and history. The last three
+        need a name.
       schema: {type: string}
     If-Match:
       name: If-Match
@@ -1122,10 +1156,21 @@ components:
       in: query
       description: The worker's share of the load.
       schema: {type: integer}
+    purgeKind:
+      name: kind
+      in: path
+      required: true
+      description: What to purge.
+      schema: {type: string, enum: [messages, offer-keys, settings, counters, latches, work-items]}
+    purgePrefix:
+      name: prefix
+      in: query
+      description: The start of the names to purge, instead of one name.
+      schema: {type: string}
     listName:
       name: name
       in: query
-      description: The queue or key whose dead letters or history to list.
+      description: The queue or key to list, the prefix whose usage to list, or the name to purge.
       schema: {type: string}
     entryId:
       name: id
@@ -1142,7 +1187,7 @@ components:
       name: seen
       in: query
       required: true
-      description: The token, message id or revision that the operator saw. An outdated token or revision gives 412.
+      description: The token, message id, revision or purge preview that the operator saw. An outdated token or revision gives 412.
       schema: {type: string}
   schemas:
     Error:
@@ -1287,9 +1332,19 @@ components:
         last: {type: [string, 'null'], format: date-time}
         outcome: {type: [string, 'null']}
         failure: {type: [string, 'null']}
-    JobName:
+    JobPurgePreview:
       type: object
       properties:
+        count: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        inUse: {type: integer, format: int64}
+        examples: {type: array, items: {type: string}}
+        seen: {type: integer, format: int64}
+        seenString: {type: string}
+    Name:
+      type: object
+      properties:
+        warning: {type: string}
         job: {type: string}
     MessageId:
       type: object
@@ -1349,6 +1404,7 @@ components:
     Revision:
       type: object
       properties:
+        warning: {type: string}
         revision: {type: integer, format: int64}
         revisionString: {type: string}
     Existed:

@@ -205,6 +205,17 @@ class EndpointsTest {
                     assertError(addSetting(console, secret), 412, "revision");
                     assertThat(settings(console)).contains("shop/mode").doesNotContain("fast");
                     assertError(console.list("typo", null, null, null, null, null), 404, "Use jobs");
+                    Long seen = (Long) console.preview("purge", "settings", null, "shop/")
+                            .getBody()
+                            .get("seen");
+                    assertError(
+                            console.purge(SecurityContext.NONE, "purge", "settings", null, null, "shop/", seen),
+                            403,
+                            "missing or wrong");
+                    assertThat(console.purge(SecurityContext.NONE, "purge", "settings", secret, null, "shop/", seen)
+                                    .getBody())
+                            .containsEntry("count", 1L);
+                    assertThat(addSetting(console, secret).getStatus()).isEqualTo(200);
                 });
         runner.withPropertyValues(
                         "management.endpoints.access.default=UNRESTRICTED",

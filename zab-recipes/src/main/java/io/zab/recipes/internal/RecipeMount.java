@@ -14,8 +14,10 @@ import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.client.LocalProcess;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.console.InstanceReporter;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -269,6 +271,7 @@ public final class RecipeMount extends RecipeThreads
                 started.timeouts(),
                 started.proposeTimeout(),
                 started::payloadBytesMax));
+        client.runLocked(new InstanceReporter(client, LocalProcess::host, LocalProcess.VERSION)::start);
         startTimer("zab-" + status.cluster() + "-" + status.id() + "-recipes");
     }
 

@@ -5,10 +5,13 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.DeliveryLimits;
 import io.zab.recipes.internal.queue.Message;
+import io.zab.recipes.internal.queue.MessageHistory;
+import io.zab.recipes.internal.queue.MessageTables;
 import io.zab.recipes.internal.queue.OwnBoundsCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.TimedOffers;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Deletions;
 import io.zab.recipes.internal.state.Refusal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -20,6 +23,10 @@ import java.util.Set;
 /** Checks each change of a message in the reference state against the record that caused it. */
 final class QueueChecks {
     private static final int LIMITS = 67;
+    private static final int HISTORY = 91;
+    private static final int DELETIONS = 92;
+    private static final Codec<MessageHistory.Fail> TRACED_FAILURES = Codec.records(MessageHistory.Fail.class);
+    private static final Codec<Deletions.Delete> DELETES = Codec.records(Deletions.Delete.class);
     private static final Codec<DeliveryLimits.Command> LIMIT_COMMANDS = Codec.records(DeliveryLimits.Command.class);
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
     private static final Codec<OwnBoundsCommand> EXTENDED_COMMANDS = Codec.records(OwnBoundsCommand.class);
@@ -75,6 +82,10 @@ final class QueueChecks {
 
     /** Returns the record's command, or the one that a command of a later mount version wraps; else null. */
     private QueueCommand unwrap(LogEntry entry) {
+        MessageHistory.Fail traced = entry.command(HISTORY, TRACED_FAILURES);
+        if (traced != null) {
+            return traced.fail().nack();
+        }
         AttemptCommand attempt = entry.command(ATTEMPTS, ATTEMPT_COMMANDS);
         DeliveryLimits.Command limited = entry.command(LIMITS, LIMIT_COMMANDS);
         if (limited instanceof DeliveryLimits.Command.Take take) {
@@ -109,7 +120,17 @@ final class QueueChecks {
         run.check(after.size() <= messagesMax, "QueueBounds", "the queue holds %d messages", after.size());
         for (PersistentMap.Node<Long, Message> row : before) {
             long id = row.key();
-            boolean removes = (command instanceof QueueCommand.Ack ack && ack.id() == id)
+            Deletions.Delete purge = entry.command(DELETIONS, DELETES);
+            boolean purged = purge != null
+                    && row.value().status() != Message.Status.LEASED
+                    && purge.targets().contains(new Deletions.Target(row.value().queue(), id));
+            if (purged) {
+                run.check(after.get(id) == null, "PurgeRemoves", "message %d survived its purge", id);
+                run.count(Activity.PURGED_MESSAGES);
+                attempts.accountFor(id);
+            }
+            boolean removes = purged
+                    || (command instanceof QueueCommand.Ack ack && ack.id() == id)
                     || (extended instanceof OwnBoundsCommand.Cancel cancel && cancel.id() == id)
                     || (command instanceof QueueCommand.Discard && row.value().status() == Message.Status.DEAD);
             run.check(after.get(id) != null || removes, "NoLostMessage", "message %d vanished", id);
@@ -127,6 +148,12 @@ final class QueueChecks {
             }
         }
         attempts.checkIsolation(after);
+        MessageTables tables = MessageTables.of(run.reference().engine.queueState());
+        run.check(
+                Math.max(tables.offerTimes().size(), tables.deaths().size()) <= after.size(),
+                "NoLeakedHistory",
+                "%d messages have more times than that",
+                after.size());
         before = after;
     }
 

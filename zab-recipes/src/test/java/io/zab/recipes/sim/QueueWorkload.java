@@ -2,6 +2,7 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
+import io.zab.recipes.internal.console.Purge;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
@@ -56,7 +57,13 @@ final class QueueWorkload implements RecipeWorkload {
     @Override
     public void act(SimNode node) {
         switch (run.random.nextInt(extended ? 12 : 10)) {
-            case 0 -> clearDeadLetters(node);
+            case 0 -> {
+                if (extended && run.oneIn(4)) {
+                    purge(node);
+                } else {
+                    clearDeadLetters(node);
+                }
+            }
             case 1, 2, 3 -> offer(node);
             case 4 -> startConsumer(node);
             case 10, 11 -> offerWithKey(node);
@@ -83,6 +90,14 @@ final class QueueWorkload implements RecipeWorkload {
                         rejected.add(value);
                     }
                 });
+    }
+
+    private void purge(SimNode node) {
+        run.expect(
+                node,
+                Purge.of("messages", NAME, "")
+                        .run(node.zab().client(), run.reference().state().zxid()),
+                count -> {});
     }
 
     private void cancel(SimNode node, long id) {

@@ -16,6 +16,7 @@ import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.console.InstanceReporter;
 import io.zab.runtime.compare.StateHash;
 import io.zab.testkit.sim.ProcessClient;
 import io.zab.testkit.sim.ProcessHost;
@@ -131,6 +132,7 @@ final class SimNode implements ProcessClient, RecipeHost {
         engine = new Engine(this);
         client = engine.client();
         client.start(run.settings(host.peer()));
+        new InstanceReporter(client, () -> "host", "test").start();
         run.onStart(this);
     }
 

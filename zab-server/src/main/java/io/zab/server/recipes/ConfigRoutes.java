@@ -59,7 +59,9 @@ final class ConfigRoutes {
         String key = call.name(0, "key");
         long seen = condition(call);
         return () -> call.inTime(call.operations(zab).put(key, seen, call.body()))
-                .thenApply(revision -> Call.ok("revision", Json.large(revision)));
+                .thenApply(written -> written.warning() == null
+                        ? Call.ok("revision", Json.large(written.revision()))
+                        : Call.ok("revision", Json.large(written.revision()), "warning", written.warning()));
     }
 
     private Action delete(Call call) {

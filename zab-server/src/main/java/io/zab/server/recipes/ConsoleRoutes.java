@@ -4,6 +4,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.console.Listings;
 import io.zab.recipes.internal.console.Operations;
 import io.zab.recipes.internal.console.OperatorAction;
+import io.zab.recipes.internal.console.Purge;
 import io.zab.server.http.Gate;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
@@ -29,6 +30,8 @@ final class ConsoleRoutes {
     List<RecipeRoute> routes() {
         List<RecipeRoute> routes = new ArrayList<>();
         routes.add(RecipeRoute.of("GET", "/console/{list}", Need.READ, this::list));
+        routes.add(RecipeRoute.of("POST", "/console/purge/{kind}", Need.ADMIN, this::purge));
+        routes.add(RecipeRoute.of("GET", "/console/purge/{kind}", Need.READ, this::preview));
         for (OperatorAction action : OperatorAction.values()) {
             routes.add(RecipeRoute.of("POST", "/console/" + action, need(action), call -> perform(action, call)));
         }
@@ -74,6 +77,13 @@ final class ConsoleRoutes {
                                 : "The token lacks " + need(action).describe() + ".");
             }
         }
+        if (!request.mayAdminister()) {
+            reasons.put(
+                    "purge",
+                    token == null
+                            ? "Without --http-tokens, only the node's own machine may purge."
+                            : "The token lacks " + Need.ADMIN.describe() + ".");
+        }
         return reasons;
     }
 
@@ -86,6 +96,22 @@ final class ConsoleRoutes {
             throw new Rejection(400, "The body is not UTF-8. Write a binary value with PUT /config/keys/{key}");
         }
         return () -> call.inTime(call.operations(zab).perform(action, name, seen, to, value))
-                .thenApply(done -> Call.ok("name", name));
+                .thenApply(done -> Response.json(200, Operations.response(name, done)));
+    }
+
+    private static Purge selection(Call call) {
+        return Purge.of(call.name(0, "kind"), call.text("name"), call.text("prefix"));
+    }
+
+    private Action preview(Call call) {
+        Purge purge = selection(call);
+        return () -> call.inTime(listings.preview(purge, call.threads()))
+                .thenApply(preview -> Response.json(200, preview).withHeader("Cache-Control", "no-store"));
+    }
+
+    private Action purge(Call call) {
+        Purge purge = selection(call);
+        long seen = call.number("seen", Operations.ABSENT, 0, Long.MAX_VALUE);
+        return () -> call.inTime(call.operations(zab).purge(purge, seen)).thenApply(count -> Call.ok("count", count));
     }
 }

@@ -5,6 +5,7 @@ import io.zab.Tag;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -133,5 +134,10 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
     protected void reindex() {
         waiting.clear();
         arrivals.rows().forEach(row -> index(row.key(), row.value()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return Inventory.ofClaims(Inventory.Category.BARRIERS, arrivals, Arrival::name);
     }
 }

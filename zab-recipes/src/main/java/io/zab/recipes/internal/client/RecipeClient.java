@@ -54,6 +54,7 @@ public final class RecipeClient {
             new VersionGate(this, 2, "0.3.0"), new VersionGate(this, 3, "0.4.0"), new VersionGate(this, 4, "0.5.0"));
     private final Announcer announcer = new Announcer(this);
     private final Outbox outbox = new Outbox(this);
+    private final SelfDescription description = new SelfDescription(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
     private final List<StateListener> observers = new ArrayList<>();
@@ -415,6 +416,10 @@ public final class RecipeClient {
     /** Returns whether the feature's version is active, even if operations still wait at its gate. Any thread. */
     public boolean isActive(Feature feature) {
         return host.activeVersion() >= feature.version();
+    }
+
+    public SelfDescription description() {
+        return description;
     }
 
     public Outbox outbox() {

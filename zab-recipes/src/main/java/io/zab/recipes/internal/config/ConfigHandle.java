@@ -177,6 +177,10 @@ public final class ConfigHandle implements ConfigStore {
         return new LiveSetting<>(this, firstReads, key, codec, defaultValue);
     }
 
+    void reportRejection(String key, long revision, String error) {
+        client.runLocked(() -> client.description().onSettingRejected(key, revision, error));
+    }
+
     public boolean hasLocalKey(String key) {
         return localView().get(key).isPresent();
     }

@@ -7,6 +7,7 @@ import io.zab.recipes.internal.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.config.ConfigView.Revision;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.NamespaceUsage;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -309,5 +310,22 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         keys.rows()
                 .forEach(
                         row -> moveOwnership(row.key(), 0, row.value().current().session()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.SETTINGS,
+                () -> keys.items((key, history, bytes) -> new Inventory.Item(
+                                key,
+                                history.current().revision(),
+                                bytes,
+                                history.current().session() == 0))
+                        .filter(item -> item.bytes() > 0),
+                (key, revision) -> {
+                    Version version = current(key);
+                    boolean unchanged = version.present() && version.revision() == revision;
+                    return unchanged && writes.put(key, Version.deletion(state.zxid())) == null;
+                });
     }
 }

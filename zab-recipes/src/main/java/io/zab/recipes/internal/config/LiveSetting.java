@@ -139,12 +139,14 @@ final class LiveSetting<T> implements Setting<T> {
 
     private void report(long revision, Exception error) {
         if (reportedRevision.getAndAccumulate(revision, Math::max) < revision) {
+            String reason = Objects.requireNonNullElse(error.getMessage(), error.toString());
+            store.reportRejection(key, revision, reason);
             LOG.warn(
                     "The setting {} keeps its last good value, because revision {} cannot be decoded: {}. Write a valid"
                             + " value, and use TextCodecs for a value that is written as text",
                     Checks.quote(key),
                     revision,
-                    Checks.quote(Objects.requireNonNullElse(error.getMessage(), error.toString())));
+                    Checks.quote(reason));
         }
     }
 

@@ -1,5 +1,11 @@
 package io.zab.recipes.internal.console;
 
+import static io.zab.recipes.internal.console.Row.object;
+import static io.zab.recipes.internal.console.Row.sortable;
+import static io.zab.recipes.internal.console.Row.stream;
+import static io.zab.recipes.internal.console.Row.text;
+import static io.zab.recipes.internal.console.Row.withLarge;
+
 import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Coordination;
@@ -8,28 +14,29 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.lock.LockState;
-import io.zab.recipes.internal.queue.DeadLetterView;
 import io.zab.recipes.internal.queue.Message;
+import io.zab.recipes.internal.queue.MessageHistory;
+import io.zab.recipes.internal.queue.MessageTables;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
-import java.time.Instant;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,19 +50,16 @@ public final class Listings {
     /**
      * A request for one page. Absent text is empty.
      *
-     * @param name the queue of the list {@code dead}, or the key of {@code history}
+     * @param name the queue of {@code messages} and {@code dead}, the key of {@code history}, or a prefix for {@code usage}
      * @param filter text that a row's name or error must contain, in any case
      * @param after the {@code cursor} of the previous page
-     * @param id selects one dead letter or revision, with its whole value; 0 for all
+     * @param id selects one message or revision, with its whole value; 0 for all
      */
     public record Query(String name, String filter, String after, int max, long id) {
         public Query {
             Checks.require(Checks.range("max", max, 1, PAGE_MAX));
         }
     }
-
-    /** @param json returns null if the row has gone meanwhile */
-    private record Row(String cursor, String searched, Supplier<@Nullable Map<String, @Nullable Object>> json) {}
 
     private final Engine engine;
     private final RecipeClient client;
@@ -71,11 +75,14 @@ public final class Listings {
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
-            case "queues" -> afterRead(this::queues);
+            case "queues" -> afterRead(() -> queues(false));
+            case "backlogs" -> afterRead(() -> queues(true));
+            case "usage" -> afterRead(() -> usage(query.name));
+            case "instances" -> afterRead(() -> InstanceList.read(engine));
             case "holds" -> afterRead(this::holds);
-            case "dead" -> {
+            case "dead", "messages" -> {
                 Checks.require(Checks.name("name", query.name));
-                yield afterRead(() -> deadLetters(query));
+                yield afterRead(() -> messages(query, list.equals("dead")));
             }
             case "settings" -> entries("", new ArrayList<>()).thenApply(all -> () -> settings(all));
             case "history" ->
@@ -89,9 +96,15 @@ public final class Listings {
                 throw new RefusedException(
                         RefusedException.NOT_FOUND,
                         "There is no list " + Checks.quote(list)
-                                + ". Use jobs, queues, dead, holds, settings or history");
+                                + ". Use jobs, instances, queues, backlogs, messages, dead, holds, settings, history"
+                                + " or usage");
         };
         return rows.thenApplyAsync(found -> select(found.get(), query), threads);
+    }
+
+    /** Completes with what a purge would delete, and with the position {@code seen} that the purge needs. */
+    public CompletableFuture<Map<String, @Nullable Object>> preview(Purge purge, Executor threads) {
+        return client.read(() -> true, current -> client).thenApplyAsync(purge::preview, threads);
     }
 
     private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
@@ -100,24 +113,35 @@ public final class Listings {
 
     private static Map<String, @Nullable Object> select(Stream<Row> rows, Query query) {
         String filter = query.filter.toLowerCase(Locale.ROOT);
-        List<Row> matches = rows.filter(row -> filter.isEmpty()
-                        || row.searched.toLowerCase(Locale.ROOT).contains(filter))
-                .toList();
-        List<Row> rest = matches.stream()
-                .filter(row -> row.cursor.compareTo(query.after) > 0)
-                .sorted(Comparator.comparing(Row::cursor))
-                .toList();
+        // Only one page is kept, because the list may be as large as the free heap.
+        PriorityQueue<Row> first =
+                new PriorityQueue<>(Comparator.comparing(Row::cursor).reversed());
+        int total = 0;
+        for (Iterator<Row> all = rows.iterator(); all.hasNext(); ) {
+            Row row = all.next();
+            if (filter.isEmpty() || row.searched().toLowerCase(Locale.ROOT).contains(filter)) {
+                total++;
+                if (row.cursor().compareTo(query.after) > 0) {
+                    first.add(row);
+                }
+                if (first.size() > query.max + 1) {
+                    first.remove();
+                }
+            }
+        }
+        List<Row> rest =
+                first.stream().sorted(Comparator.comparing(Row::cursor)).toList();
         return object(
                 "entries",
                 rest.stream()
                         .limit(query.max)
-                        .map(row -> row.json.get())
+                        .map(row -> row.json().get())
                         .filter(Objects::nonNull)
                         .toList(),
                 "total",
-                matches.size(),
+                total,
                 "cursor",
-                rest.size() > query.max ? rest.get(query.max - 1).cursor : null);
+                rest.size() > query.max ? rest.get(query.max - 1).cursor() : null);
     }
 
     private Stream<Row> jobs() {
@@ -144,51 +168,111 @@ public final class Listings {
         Optional<JobStatus.Run> current = job.currentRun();
         Optional<JobStatus.Run> last = job.lastRun();
         Map<String, @Nullable Object> row = object(
-                "job", job.name(),
-                "schedule", job.schedule(),
-                "nodes", job.nodes().stream().map(PeerId::value).toList(),
-                "paused", job.isPaused(),
-                "runningOn", current.map(run -> run.node().value()).orElse(null),
-                "since", text(current.map(JobStatus.Run::startTime)),
-                "next", text(job.nextTime()),
-                "last", text(last.map(JobStatus.Run::scheduledTime)),
-                "outcome", text(last.flatMap(JobStatus.Run::outcome)),
-                "failure", text(last.flatMap(JobStatus.Run::failure)));
+                "job",
+                job.name(),
+                "schedule",
+                job.schedule(),
+                "scheduleText",
+                ScheduleText.of(job.schedule()),
+                "nodes",
+                job.nodes().stream().map(PeerId::value).toList(),
+                "paused",
+                job.isPaused(),
+                "runningOn",
+                current.map(run -> run.node().value()).orElse(null),
+                "since",
+                text(current.map(JobStatus.Run::startTime)),
+                "next",
+                text(job.nextTime()),
+                "last",
+                text(last.map(JobStatus.Run::scheduledTime)),
+                "outcome",
+                text(last.flatMap(JobStatus.Run::outcome)),
+                "failure",
+                text(last.flatMap(JobStatus.Run::failure)));
         return withLarge(row, "token", current.map(JobStatus.Run::token).orElse(null));
     }
 
-    private Stream<Row> queues() {
-        List<Row> rows = new ArrayList<>();
-        client.runLocked(() -> engine.queueState()
-                .forEachQueue((name, stats) -> rows.add(new Row(name, name, () -> queue(name, stats)))));
-        return rows.stream();
+    private Stream<Row> queues(boolean longestFirst) {
+        return Backlog.read(engine).stream()
+                .map(each -> new Row(
+                        longestFirst ? descending(each.messages(), each.queue()) : each.queue(),
+                        each.queue(),
+                        () -> queue(each.queue(), each.stats(), each.oldest())));
     }
 
-    private static Map<String, @Nullable Object> queue(String name, QueueStats stats) {
+    /** Returns a cursor that is no longer than a name may be. */
+    private static String descending(long size, String name) {
+        return sortable(Long.MAX_VALUE - size) + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Stream<Row> usage(String prefix) {
+        return Usage.under(client, prefix).stream().map(user -> {
+            String label = user.category().label() + " " + user.name();
+            return new Row(
+                    descending(user.bytes(), label),
+                    label,
+                    () -> object(
+                            "kind", user.category().label(),
+                            "name", user.name(),
+                            "prefix", user.isPrefix(),
+                            "count", user.entries(),
+                            "bytes", user.bytes(),
+                            "deletable",
+                                    Purge.CATEGORIES.contains(user.category())
+                                            && !user.name().isEmpty()));
+        });
+    }
+
+    private static Map<String, @Nullable Object> queue(String name, QueueStats stats, long oldest) {
         return object(
-                "queue", name,
-                "ready", stats.ready(),
-                "delayed", stats.delayed(),
-                "leased", stats.leased(),
-                "dead", stats.dead(),
-                "bytes", stats.bytes());
+                "queue",
+                name,
+                "ready",
+                stats.ready(),
+                "delayed",
+                stats.delayed(),
+                "leased",
+                stats.leased(),
+                "dead",
+                stats.dead(),
+                "bytes",
+                stats.bytes(),
+                "oldest",
+                Row.time(oldest));
     }
 
-    private Stream<Row> deadLetters(Query query) {
-        DeadLetterView view = client.callLocked(() -> DeadLetterView.of(engine.queueState()));
+    /** An id selects a message of the list {@code messages} even if it has died. */
+    private Stream<Row> messages(Query query, boolean dead) {
+        MessageTables view = client.callLocked(() -> MessageTables.of(engine.queueState()));
         return stream(view.messages())
-                .filter(row -> row.value().status() == Message.Status.DEAD
-                        && row.value().queue().equals(query.name)
-                        && (query.id == 0 || query.id == row.key()))
-                .map(row -> deadLetter(view, row.key(), row.value(), query.id != 0));
+                .filter(row -> row.value().queue().equals(query.name) && (query.id == 0 || query.id == row.key()))
+                .filter(row -> row.value().status() == Message.Status.DEAD ? dead || query.id != 0 : !dead)
+                .map(row -> message(view, row.key(), row.value(), query.id != 0));
     }
 
-    private Row deadLetter(DeadLetterView view, long id, Message message, boolean whole) {
+    private Row message(MessageTables view, long id, Message message, boolean whole) {
         String cause = Objects.requireNonNullElse(view.causes().get(id), "");
-        return new Row(sortable(id), cause, () -> {
-            long crashes = Objects.requireNonNullElse(view.crashes().get(id), 0L);
-            Map<String, @Nullable Object> row =
-                    object("attempts", message.attempts(), "crashes", crashes, "cause", cause);
+        String state = message.status().name().toLowerCase(Locale.ROOT);
+        return new Row(sortable(id), message.status() == Message.Status.DEAD ? cause : state, () -> {
+            MessageHistory.Death death = view.deaths().get(id);
+            Map<String, @Nullable Object> row = object(
+                    "attempts",
+                    message.attempts(),
+                    "crashes",
+                    Objects.requireNonNullElse(view.crashes().get(id), 0L),
+                    "cause",
+                    cause,
+                    "state",
+                    state,
+                    "priority",
+                    message.priority(),
+                    "offered",
+                    Row.time(view.offerTime(id)),
+                    "died",
+                    death == null ? null : Row.time(death.time()),
+                    "frames",
+                    death == null ? List.of() : death.frames().lines().toList());
             return withValue(withLarge(row, "id", id), message.value(), whole);
         });
     }
@@ -217,9 +301,6 @@ public final class Listings {
             if (request == null) {
                 return null;
             }
-            String since = request.grantedAt() == 0
-                    ? null
-                    : Instant.ofEpochMilli(request.grantedAt()).toString();
             Map<String, @Nullable Object> row = object(
                     "name",
                     request.name(),
@@ -229,8 +310,10 @@ public final class Listings {
                     client.state().sessions().peerOf(claim).value(),
                     "application",
                     client.state().applications().of(claim.session()).name(),
+                    "host",
+                    InstanceList.hostOf(client.state(), claim.session()),
                     "since",
-                    since,
+                    Row.time(request.grantedAt()),
                     "waiters",
                     waiters,
                     "revoked",
@@ -266,10 +349,16 @@ public final class Listings {
 
     private Map<String, @Nullable Object> setting(Entry entry, boolean whole) {
         Map<String, @Nullable Object> row = object(
-                "key", entry.key(),
-                "author", entry.author().value(),
-                "time", entry.time().toString(),
-                "ephemeral", entry.isEphemeral());
+                "key",
+                entry.key(),
+                "author",
+                entry.author().value(),
+                "time",
+                entry.time().toString(),
+                "ephemeral",
+                entry.isEphemeral(),
+                "rejections",
+                InstanceList.rejections(client, entry, showsValues));
         return withValue(withLarge(row, "revision", entry.revision()), entry.value(), whole);
     }
 
@@ -279,33 +368,5 @@ public final class Listings {
             Payload.describe(row, value, whole);
         }
         return row;
-    }
-
-    /** Adds a number that JavaScript may round, and its digits as a string. */
-    private static Map<String, @Nullable Object> withLarge(
-            Map<String, @Nullable Object> row, String name, @Nullable Long number) {
-        row.put(name, number);
-        row.put(name + "String", Objects.toString(number, null));
-        return row;
-    }
-
-    private static Map<String, @Nullable Object> object(@Nullable Object... namesAndValues) {
-        Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
-        }
-        return object;
-    }
-
-    private static @Nullable String text(Optional<?> value) {
-        return value.map(Object::toString).orElse(null);
-    }
-
-    private static String sortable(long number) {
-        return HexFormat.of().toHexDigits(number);
-    }
-
-    private static <T> Stream<T> stream(Iterable<T> rows) {
-        return StreamSupport.stream(rows.spliterator(), false);
     }
 }

@@ -18,6 +18,8 @@ import io.zab.recipes.lock.Revocable;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -129,18 +131,45 @@ public final class Operations {
                 .thenAccept(found -> check(found, RefusedException.NOT_FOUND, "The queue has no dead letter " + id));
     }
 
-    // ---- Settings; each write completes with its revision
-
-    public CompletableFuture<Long> put(String key, long seen, byte[] value) {
-        return logged("set key", key, commit(txn(key, seen).put(key, value)));
+    /**
+     * Deletes what a preview has described, and completes with the number of deleted entries.
+     *
+     * @param seen from the preview; newer messages, keys and work items stay
+     */
+    public CompletableFuture<Long> purge(Purge purge, long seen) {
+        required(seen, "the value from the purge's preview");
+        String action = "purge " + purge.category().label() + (purge.isPrefix() ? " with prefix" : " of");
+        return logged(action, purge.name(), purge.run(engine.client(), seen));
     }
 
-    /** Completes with 0 if the key did not exist. */
+    // ---- Settings
+
+    /** @param warning why services may not accept the value; null if there is no reason to think so */
+    public record Written(long revision, @Nullable String warning) {}
+
+    /** Returns the members of the response to {@link #perform}. */
+    public static Map<String, Object> response(String name, @Nullable Object result) {
+        String warning = result instanceof Written written ? written.warning : null;
+        return warning == null ? Map.of("name", name) : Map.of("name", name, "warning", warning);
+    }
+
+    public CompletableFuture<Written> put(String key, long seen, byte[] value) {
+        CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(failure -> Optional.empty());
+        return logged("set key", key, commit(txn(key, seen).put(key, value)))
+                .thenCombine(
+                        earlier,
+                        (revision, entry) -> new Written(
+                                revision,
+                                entry.map(old -> Payload.warnAboutType(old.value(), value))
+                                        .orElse(null)));
+    }
+
+    /** Completes with the revision, or 0 if the key did not exist. */
     public CompletableFuture<Long> delete(String key, long seen) {
         return logged("delete key", key, commit(txn(key, seen).delete(key)));
     }
 
-    private CompletableFuture<Long> setText(String key, long seen, @Nullable String text) {
+    private CompletableFuture<Written> setText(String key, long seen, @Nullable String text) {
         if (text == null) {
             throw new RefusedException(RefusedException.INVALID, "The parameter \"value\" is missing");
         }

@@ -4,12 +4,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a value as text, without knowing its codec. */
 public final class Payload {
     private static final int PREVIEW_BYTES = 200;
+
+    private record Type(String name, Pattern form) {}
+
+    private static final List<Type> TYPES = List.of(
+            new Type("a whole number", Pattern.compile("[+-]?\\d+")),
+            new Type("a number", Pattern.compile("[+-]?(\\d++\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?")),
+            new Type("true or false", Pattern.compile("(?i)true|false")));
 
     private Payload() {}
 
@@ -65,5 +74,18 @@ public final class Payload {
             }
         }
         return text.toString();
+    }
+
+    /** Returns a warning if a number or boolean is replaced by something else; otherwise null. */
+    static @Nullable String warnAboutType(byte[] earlier, byte[] next) {
+        String before = new String(content(earlier), StandardCharsets.UTF_8).strip();
+        String after = new String(content(next), StandardCharsets.UTF_8).strip();
+        return TYPES.stream()
+                .filter(type -> type.form.matcher(before).matches())
+                .findFirst()
+                .filter(type -> !type.form.matcher(after).matches())
+                .map(type -> "The value was " + type.name
+                        + ", and the new one is not. A service that cannot read it keeps its last good value")
+                .orElse(null);
     }
 }

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.counter;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -76,5 +77,13 @@ public final class CounterState extends RecipeState<CounterState.Command> {
     @Override
     protected List<Table<?, ?>> tables() {
         return tables;
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.COUNTERS,
+                () -> counters.items((name, value, bytes) -> new Inventory.Item(name, 0, bytes, true)),
+                (name, id) -> counters.remove(name) != null);
     }
 }

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -526,5 +527,13 @@ public final class JobState extends RecipeState<JobCommand> {
     protected void reindex() {
         deployed.clear();
         runners.rows().forEach(row -> index(row.key(), row.value()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.JOBS,
+                () -> jobs.items((name, job, bytes) -> new Inventory.Item(name, 0, bytes, false)),
+                (name, id) -> false);
     }
 }

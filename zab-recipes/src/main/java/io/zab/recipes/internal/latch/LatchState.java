@@ -5,6 +5,7 @@ import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -138,5 +139,17 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     @Override
     protected List<Table<?, ?>> tables() {
         return tables;
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.LATCHES,
+                () -> latches.items((name, progress, bytes) -> {
+                    // The lengths of the participants' names are left out.
+                    int rows = progress.arrived() < progress.count() ? 1 + progress.arrived() : 1;
+                    return new Inventory.Item(name, 0, rows * bytes, true);
+                }),
+                (name, id) -> delete(name).equals(true));
     }
 }

@@ -6,6 +6,7 @@ import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -289,5 +290,10 @@ public final class LockState extends RecipeState<LockState.Acquire> {
     protected void reindex() {
         resources.clear();
         requests.rows().forEach(row -> index(row.key(), row.value()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return Inventory.ofClaims(Inventory.Category.LOCKS, requests, Request::name);
     }
 }

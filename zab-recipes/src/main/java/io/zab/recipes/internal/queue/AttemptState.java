@@ -92,8 +92,13 @@ final class AttemptState extends RecipeState<AttemptCommand> {
         return Objects.requireNonNullElse(causes.get(id), "");
     }
 
-    DeadLetterView view() {
-        return new DeadLetterView(queues.messages(), causes.rows(), crashes.rows());
+    MessageTables view() {
+        return new MessageTables(
+                queues.messages(),
+                causes.rows(),
+                crashes.rows(),
+                queues.history.offerTimes.rows(),
+                queues.history.deaths.rows());
     }
 
     boolean isIsolated(long id) {

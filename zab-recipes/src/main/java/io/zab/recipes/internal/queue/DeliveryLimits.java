@@ -71,4 +71,9 @@ public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
     protected List<Table<?, ?>> tables() {
         return List.of(takes);
     }
+
+    @Override
+    protected RecipeState<?> extension() {
+        return queues.history;
+    }
 }

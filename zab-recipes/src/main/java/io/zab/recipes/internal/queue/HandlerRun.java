@@ -11,6 +11,7 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.queue.ConsumerOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -52,6 +53,8 @@ final class HandlerRun<T> {
     private int extensionsDue;
     /** The handler's own first ack or nack. */
     private @Nullable Decision decision;
+    /** Where the handler threw. */
+    private volatile List<String> frames = List.of();
 
     private volatile @Nullable Outcome aborted;
     private boolean finished;
@@ -235,6 +238,7 @@ final class HandlerRun<T> {
             outcome = Outcome.SUCCEEDED;
         } catch (Throwable t) {
             cause = FailureText.of(t);
+            frames = FailureText.frames(t);
             if (aborted == null || !(t instanceof InterruptedException)) {
                 String step = outcome == Outcome.UNDECODABLE ? "decode" : "handle";
                 LOG.warn("Cannot {} message {} of {} in attempt {}", step, id, queue.label(), message.attempts(), t);
@@ -310,7 +314,7 @@ final class HandlerRun<T> {
         }
         return lost && decision == null
                 ? queue.lose(id, message.token())
-                : queue.nack(id, message.token(), result.delayNanos(), result.cause());
+                : queue.nack(id, message.token(), result.delayNanos(), result.cause(), frames);
     }
 
     private Decision decisionAfterAbort() {

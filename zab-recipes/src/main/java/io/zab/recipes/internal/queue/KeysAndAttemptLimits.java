@@ -3,6 +3,7 @@ package io.zab.recipes.internal.queue;
 import io.zab.Codec;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -142,5 +143,24 @@ final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     protected void reindex() {
         ids.clear();
         keys.rows().forEach(row -> index(row.key(), row.value()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.OFFER_KEYS,
+                () -> {
+                    var queued = queues.messages();
+                    return keys.items(
+                            (id, key, bytes) -> new Inventory.Item(key.queue(), id, bytes, queued.get(id) == null));
+                },
+                (queue, id) -> {
+                    boolean retained = keys.get(id) != null && queues.messages().get(id) == null;
+                    if (retained) {
+                        state.timers().cancel(this, id);
+                        onTimer(id);
+                    }
+                    return retained;
+                });
     }
 }

@@ -13,6 +13,7 @@ import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.QueueOptions;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -142,6 +143,20 @@ final class QueueRequests {
         return !cause.isEmpty() && client.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
                 ? queues.attempts.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
                 : queues.encode(nack);
+    }
+
+    /** Adds the stack frames, if the mount version and the payload limit allow it. */
+    byte[] nack(long id, long token, long delayNanos, String cause, List<String> frames) {
+        if (!frames.isEmpty()
+                && !cause.isEmpty()
+                && client.gate(Feature.MESSAGE_HISTORY).isOpen()) {
+            var fail = new AttemptCommand.Fail(new QueueCommand.Nack(id, token, delayNanos), FailureText.of(cause));
+            byte[] record = queues.history.encode(new MessageHistory.Fail(fail, frames));
+            if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
+                return record;
+            }
+        }
+        return nack(id, token, delayNanos, cause);
     }
 
     /** Returns the record that returns a message whose consumer was cut off. */

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.queue.Message.Status;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -44,6 +45,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     final AttemptState attempts;
     final TimedOffers timedOffers;
     final DeliveryLimits limits;
+    final MessageHistory history;
     private final DeathListener deaths;
     private final KeysAndAttemptLimits extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
@@ -71,6 +73,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
+        history = new MessageHistory(state, this);
         this.deaths = deaths;
     }
 
@@ -157,6 +160,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         } else if (command instanceof QueueCommand.Redrive redrive) {
             return ifDead(redrive.queue(), redrive.id(), () -> {
                 attempts.forget(redrive.id());
+                history.onRedriven(redrive.id());
                 requeue(redrive.id(), 0, 0);
             });
         }
@@ -178,6 +182,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         }
         create(offer.queue(), offer.bounds());
         long id = state.zxid();
+        history.onOffered(id);
         Status status = offer.delayNanos() > 0 ? Status.DELAYED : Status.READY;
         replace(id, new Message(offer.queue(), offer.priority(), offer.value(), status, 0, 0, ClaimId.NONE));
         if (status == Status.DELAYED) {
@@ -319,6 +324,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
             extension.onMessageRemoved(id);
             attempts.forget(id);
             timedOffers.forget(id);
+            history.onRemoved(id);
         } else {
             messages.put(id, next);
             index(next.queue()).add(id, next);
@@ -369,6 +375,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     private void onDied(long id, Message leased, String cause) {
         attempts.onDied(id, cause);
+        history.onDied(id);
         deaths.onDied(id, leased, cause);
     }
 
@@ -498,5 +505,14 @@ public final class QueueState extends RecipeState<QueueCommand> {
             }
             state.registerClaim(row.key(), this);
         }
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.MESSAGES,
+                () -> messages.items((id, message, bytes) ->
+                        new Inventory.Item(message.queue(), id, bytes, message.status() != Status.LEASED)),
+                (queue, id) -> cancel(queue, id) || ifDead(queue, id, () -> replace(id, null)));
     }
 }

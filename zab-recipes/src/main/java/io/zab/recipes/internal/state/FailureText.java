@@ -1,11 +1,19 @@
 package io.zab.recipes.internal.state;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Turns a failure into a short line of text that is safe to replicate and to log. */
 public final class FailureText {
     public static final int CHARS_MAX = 200;
+    public static final int FRAMES_MAX = 5;
     private static final int CAUSES_MAX = 32;
+    private static final Pattern PLUMBING = Pattern.compile(
+            "^(java|jdk|sun|org.springframework|io.micrometer|io.zab.spring|io.zab.recipes.internal)\\.|CGLIB");
 
     private FailureText() {}
 
@@ -22,6 +30,30 @@ public final class FailureText {
         String suffix = "; caused by " + root;
         int kept = Math.max(CHARS_MAX / 3, CHARS_MAX - suffix.length());
         return of(outer.substring(0, Math.min(outer.length(), kept)) + suffix);
+    }
+
+    /**
+     * Returns the first three frames of the root cause, and the last two before zab's own. The first show what failed, and
+     * the last show the handler's line even below a deep library. The JDK's frames and Spring's are left out.
+     */
+    public static List<String> frames(Throwable thrown) {
+        try {
+            List<String> frames = Stream.of(rootCause(thrown).getStackTrace())
+                    .map(frame -> of(new StackTraceElement(
+                                    frame.getClassName(),
+                                    frame.getMethodName(),
+                                    frame.getFileName(),
+                                    frame.getLineNumber())
+                            .toString()))
+                    .filter(frame -> !PLUMBING.matcher(frame).find())
+                    .collect(Collectors.toCollection(ArrayList::new));
+            if (frames.size() > FRAMES_MAX) {
+                frames.subList(FRAMES_MAX - 2, frames.size() - 2).clear();
+            }
+            return frames;
+        } catch (RuntimeException | Error e) {
+            return List.of();
+        }
     }
 
     private static Throwable rootCause(Throwable thrown) {

@@ -17,6 +17,8 @@ public enum Feature {
     UNLAUNCHED_RUNS(3),
     BUDGET(4),
     DELIVERY_LIMITS(4),
+    INSTANCES(4),
+    MESSAGE_HISTORY(4),
     LAPSING_OWNERS(4);
 
     private final int version;

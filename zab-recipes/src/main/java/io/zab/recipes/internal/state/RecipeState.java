@@ -117,4 +117,9 @@ public abstract class RecipeState<C> {
 
     /** Runs at the end of every record. Grants are computed here, once. */
     protected void finishRecord() {}
+
+    /** Returns what this part stores under its users' names; null if it stores nothing. */
+    protected @Nullable Inventory inventory() {
+        return null;
+    }
 }

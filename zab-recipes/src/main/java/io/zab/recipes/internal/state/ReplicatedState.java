@@ -44,6 +44,8 @@ public final class ReplicatedState {
     private final List<Section> reserved = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
+    private final Instances instances = new Instances(this);
+    private final Deletions deletions = new Deletions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
     private final List<Upgrade> upgrades =
@@ -62,6 +64,8 @@ public final class ReplicatedState {
         add(timers);
         add(budget);
         add(sessions);
+        add(instances);
+        add(deletions);
         upgrades.forEach(this::add);
         add(applications);
         add(origins);
@@ -86,6 +90,14 @@ public final class ReplicatedState {
 
     public Timers timers() {
         return timers;
+    }
+
+    public Instances instances() {
+        return instances;
+    }
+
+    public Deletions deletions() {
+        return deletions;
     }
 
     public Applications applications() {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.function.BiFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,5 +178,11 @@ public final class Table<K extends Comparable<K>, V> implements Section {
             rows = read.rows;
             bytes = read.bytes;
         };
+    }
+
+    /** Describes the current rows. Later changes to the table do not affect the stream. */
+    public Stream<Inventory.Item> items(Inventory.Describer<K, V> describer) {
+        return StreamSupport.stream(rows.spliterator(), false)
+                .map(row -> describer.describe(row.key(), row.value(), charge.applyAsLong(row.key(), row.value())));
     }
 }

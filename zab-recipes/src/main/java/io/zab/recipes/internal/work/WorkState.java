@@ -5,6 +5,7 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
@@ -448,5 +449,19 @@ public final class WorkState extends RecipeState<WorkCommand> {
         changedAt = -1;
         workers.rows().forEach(row -> indexWorker(row.key()));
         items.rows().forEach(row -> index(row.value().group()).add(row.key(), row.value(), names.homeOf(row.key())));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.WORK_ITEMS,
+                () -> items.items((id, item, bytes) -> new Inventory.Item(item.group(), id, bytes, !item.removed())),
+                (group, id) -> {
+                    Item item = items.get(id);
+                    return item != null
+                            && item.group().equals(group)
+                            && remove(new WorkCommand.Remove(group, item.name()))
+                                    .equals(true);
+                });
     }
 }

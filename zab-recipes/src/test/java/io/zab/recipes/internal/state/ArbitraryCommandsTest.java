@@ -17,6 +17,7 @@ import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.DeliveryLimits;
+import io.zab.recipes.internal.queue.MessageHistory;
 import io.zab.recipes.internal.queue.OwnBoundsCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.QueueState;
@@ -73,6 +74,9 @@ class ArbitraryCommandsTest {
             Map.entry(67, DeliveryLimits.Command.class),
             Map.entry(68, NameOrigins.Announce.class),
             Map.entry(48, UnlaunchedRuns.Command.class),
+            Map.entry(90, Instances.Command.class),
+            Map.entry(91, MessageHistory.Fail.class),
+            Map.entry(92, Deletions.Delete.class),
             Map.entry(18, LockExtension.Command.class),
             Map.entry(19, OwnBoundsCommand.class),
             Map.entry(21, WorkExtension.Command.class)));

@@ -4,6 +4,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.console.Listings;
 import io.zab.recipes.internal.console.Operations;
 import io.zab.recipes.internal.console.OperatorAction;
+import io.zab.recipes.internal.console.Purge;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
 
 /**
- * Lists jobs, queues, dead letters, holds and settings, and changes them if the application allows that.
+ * Serves the console's lists, and its actions if the application allows that.
  *
  * <p>Actuator takes a write's parameters from the URL too, and shows an endpoint no headers. So any web site could send
  * an action through a visitor's browser, if the action did not need a secret.
@@ -93,7 +94,47 @@ public final class ConsoleEndpoint {
                                 seen == null ? Operations.ABSENT : seen,
                                 to == null ? Operations.ABSENT : to,
                                 value)
-                        .thenApply(done -> Map.of("name", target)));
+                        .thenApply(done -> Operations.response(target, done)));
+    }
+
+    /** Describes what {@code purge/KIND} would delete. */
+    @ReadOperation
+    public WebEndpointResponse<Map<String, Object>> preview(
+            @Selector String what, @Selector String kind, @Nullable String name, @Nullable String prefix) {
+        return responses.await(
+                null,
+                unused -> new Listings(zab, options.showValues)
+                        .preview(selection(what, kind, name, prefix), Runnable::run)
+                        .thenApply(LinkedHashMap::new));
+    }
+
+    /** Deletes what a preview has described. */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> purge(
+            SecurityContext security,
+            @Selector String what,
+            @Selector String kind,
+            @Nullable String secret,
+            @Nullable String name,
+            @Nullable String prefix,
+            @Nullable Long seen) {
+        String denial = denial(Objects.toString(secret, ""));
+        if (denial != null) {
+            return new WebEndpointResponse<>(Map.of("error", denial), FORBIDDEN);
+        }
+        Operations operations = new Operations(zab, Responses.actor(security));
+        return responses.await(
+                null,
+                unused -> operations
+                        .purge(selection(what, kind, name, prefix), seen == null ? Operations.ABSENT : seen)
+                        .thenApply(count -> Map.of("count", count)));
+    }
+
+    private static Purge selection(String what, String kind, @Nullable String name, @Nullable String prefix) {
+        if (!what.equals("purge")) {
+            throw new IllegalArgumentException("Only purge takes a kind. Use a path such as purge/counters");
+        }
+        return Purge.of(kind, Objects.toString(name, ""), Objects.toString(prefix, ""));
     }
 
     @Nullable

@@ -1,0 +1,48 @@
+package io.zab.recipes.internal.state;
+
+import java.util.Locale;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The named rows of one table, so that an operator can see what uses the memory and delete it.
+ *
+ * @param items takes a view under the client's monitor; the stream can then be read without it
+ * @param remover deletes an item by name and id if it is still deletable, while a record is applied
+ */
+public record Inventory(Category category, Supplier<Stream<Item>> items, BiPredicate<String, Long> remover) {
+    /** The constants' names are stored in the log. */
+    public enum Category {
+        MESSAGES,
+        OFFER_KEYS,
+        SETTINGS,
+        COUNTERS,
+        LATCHES,
+        WORK_ITEMS,
+        JOBS,
+        LOCKS,
+        BARRIERS;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** @param id the zxid that created or last wrote it; 0 if the state does not keep that */
+    public record Item(String name, long id, long bytes, boolean deletable) {}
+
+    /** Describes a row, given its charge. */
+    public interface Describer<K, V> {
+        Item describe(K key, V value, long bytes);
+    }
+
+    /** Lists claims, which only their sessions can end. */
+    public static <V> Inventory ofClaims(Category category, Table<ClaimId, V> table, Function<V, String> name) {
+        return new Inventory(
+                category,
+                () -> table.items((claim, row, bytes) -> new Item(name.apply(row), 0, bytes, false)),
+                (any, id) -> false);
+    }
+}
