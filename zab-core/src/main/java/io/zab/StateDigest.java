@@ -33,10 +33,10 @@ public final class StateDigest {
 
     /**
      * Compares what {@code view} writes. A node that differs from a majority of the voters stops serving until it is
-     * repaired.
+     * repaired. A node that starts is ready only after a comparison.
      *
      * @param version at least 1. Raise it when the view writes other bytes for the same state; only nodes with the
-     *     same version are compared
+     *     same version are compared, whatever their mounts' versions
      * @param view writes the same bytes for equal states, also after a restore: for example sorted entries, or a
      *     checksum that {@code apply} maintains. The rules of {@link Snapshot} apply, and the node may take a snapshot before
      *     it writes this view

@@ -174,6 +174,7 @@ public interface ZabNode extends AutoCloseable {
 
     /**
      * Blocks until this node is ready: it leads or follows, its state machine has caught up, and it accepts requests.
+     * After a start, a state with its {@linkplain StateDigest#of own digest} is first compared with the voters'.
      *
      * @param timeout the maximum time to wait; if zero or negative, the method checks once without waiting
      * @throws TimeoutException if the node is not ready within {@code timeout}; the message says why

@@ -79,7 +79,29 @@ final class ChangeGuards {
         }
         // An added peer may still be starting, so the request waits for it.
         String lost = missingMajority(before, after, peer -> before.contains(peer) ? unreachableReason(peer) : null);
-        return lost == null ? null : lost + ". Start or reconnect the missing peers, or remove them first";
+        return lost == null
+                ? serviceProblem(before, after)
+                : lost + ". Start or reconnect the missing peers, or remove them first";
+    }
+
+    /** A peer that is out of service may stay or leave, but cannot take the place of one that serves (rule C7). */
+    private @Nullable String serviceProblem(SortedSet<PeerId> before, SortedSet<PeerId> after) {
+        List<PeerId> wrong = after.stream().filter(request::isOutOfService).toList();
+        if (wrong.isEmpty()) {
+            return null;
+        }
+        if (!before.containsAll(wrong)) {
+            return "peers " + wrong + " are out of service, and no such peer can become a voter. Repair them first";
+        }
+        boolean removesCorrect =
+                before.stream().anyMatch(peer -> !after.contains(peer) && !request.isOutOfService(peer));
+        long serving = after.stream()
+                .filter(peer -> !wrong.contains(peer) && (!before.contains(peer) || unreachableReason(peer) == null))
+                .count();
+        return removesCorrect && 2 * serving <= after.size()
+                ? "peers " + wrong + " are out of service, so no majority of the new voters " + after
+                        + " would serve. Repair or remove them first"
+                : null;
     }
 
     private @Nullable String settingsProblem(PeerId peer, boolean added, SortedSet<PeerId> after) {

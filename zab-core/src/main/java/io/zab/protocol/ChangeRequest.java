@@ -23,6 +23,11 @@ public interface ChangeRequest {
         return null;
     }
 
+    /** Returns whether the peer's state is considered wrong (rule C7). */
+    default boolean isOutOfService(PeerId peer) {
+        return false;
+    }
+
     /** Returns why the transport refuses a running process with this id, or null. */
     default @Nullable String refusal(PeerId peer) {
         return null;

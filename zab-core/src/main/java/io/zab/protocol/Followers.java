@@ -118,6 +118,12 @@ final class Followers {
         end(session.peer);
     }
 
+    /** Rejects a follower with the code whose reason every version shows in its status. Its history is not foreign. */
+    void endWithoutSnapshot(FollowerProgress session, String reason) {
+        end(session, Message.Rejection.FOREIGN_HISTORY, reason);
+        rejectedDirectories.remove(session.peer);
+    }
+
     /** Ends a rolled-back follower's session and removes it from the peers that were recently heard from. */
     void expel(FollowerProgress session, String reason) {
         end(session, Message.Rejection.ROLLED_BACK, reason);

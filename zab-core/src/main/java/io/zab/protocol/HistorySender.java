@@ -96,6 +96,18 @@ final class HistorySender {
         return mode == Mode.OPENING_SNAPSHOT || mode == Mode.SENDING_SNAPSHOT;
     }
 
+    /** Returns why this peer must not synchronise the receiver (rule C7), or null if it may. */
+    @Nullable
+    String withheldReason(HistoryRange receiver, List<Place> commits) {
+        if (!context.outOfService
+                || !(SyncPlan.between(context.history.range(), receiver, commits, epoch) instanceof SyncPlan.Snap)) {
+            return null;
+        }
+        return "peer " + to + " needs a snapshot, but peer " + context.self + " is out of service and sends none."
+                + " Start the voters that are down. If none has the history, restore a backup, or accept the state of peer "
+                + context.self + ": stop it, delete the file \"diverged\" in its data directory, and start it";
+    }
+
     /** Computes the sync plan and starts sending. Returns why synchronisation is impossible, or null. */
     @Nullable
     String start(HistoryRange receiver, List<Place> receiverKnownCommits) {
@@ -291,6 +303,10 @@ final class HistorySender {
 
     private void readSnapshot(ReadResult result) {
         if (mode != Mode.SENDING_SNAPSHOT || snapshot == null) {
+            return;
+        }
+        if (context.outOfService) {
+            fail("peer " + context.self + " is now out of service");
             return;
         }
         if (!(result instanceof ReadResult.SnapshotBytes read)) {

@@ -1,9 +1,13 @@
 package io.zab.protocol;
 
+import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.SyncPlan;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
@@ -11,6 +15,10 @@ final class LeaderReplication {
     private final PeerContext context;
     private final Followers followers;
     private final ObserverSnapshots observerSnapshots;
+
+    /** The peers that were refused a snapshot (rule C7), with the reason. */
+    private final TreeMap<PeerId, String> withheld = new TreeMap<>();
+
     private long heartbeatAt;
     private long heartbeats;
     private boolean heartbeatRequested;
@@ -40,12 +48,29 @@ final class LeaderReplication {
     private void startSender(FollowerProgress session, long epoch) {
         Message.AckEpoch ack = Objects.requireNonNull(session.ackEpoch);
         HistorySender sender = new HistorySender(context, session.peer, session.session, epoch, () -> session.credit);
+        String refusal = sender.withheldReason(ack.range(), ack.commits());
+        if (refusal != null) {
+            if (!followers.isObserver(session)) {
+                withheld.put(session.peer, refusal);
+            }
+            followers.endWithoutSnapshot(session, refusal);
+            return;
+        }
         sender.setObserver(followers.isObserver(session));
         session.sender = sender;
         String conflict = sender.start(ack.range(), ack.commits());
         if (conflict != null) {
             followers.end(
                     session, Message.Rejection.FOREIGN_HISTORY, followers.historyConflictReason(session, conflict));
+        }
+    }
+
+    /** Prevents further attempts to lead if this one has failed for a withheld snapshot, because each would use an epoch. */
+    void suspendCandidacyIfWithheld() {
+        if (!withheld.isEmpty() && !followers.areQuorumInDiscovery()) {
+            Set<PeerId> present = new TreeSet<>(followers.peers());
+            present.addAll(withheld.keySet());
+            context.election.suspend(withheld.firstEntry().getValue(), present);
         }
     }
 

@@ -216,6 +216,10 @@ final class Leading extends PeerRole {
     }
 
     private Transition onReject(FollowerProgress session, Message.Reject reject) {
+        if (reject.reason() == Message.Rejection.RETRY && discovery.adoptsFrom(session)) {
+            // The source withholds its snapshot (rule C7), so another attempt would only use up an epoch.
+            context.election.suspend(reject.why(), followers.peers());
+        }
         if (followers.countsInDiscovery(session)) {
             context.election.recordAcceptedEpoch(reject.promise().epoch());
         }

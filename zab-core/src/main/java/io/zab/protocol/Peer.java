@@ -371,6 +371,11 @@ public final class Peer {
         }
     }
 
+    /** Reports whether the application's state is considered wrong. The peer then sends its log, but no snapshot (rule C7). */
+    public void setOutOfService(boolean outOfService) {
+        context.outOfService = outOfService;
+    }
+
     /** Reports that the application has restored the snapshot at {@code zxid}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
         if (context.feed.onRestored(zxid)) {

@@ -59,6 +59,9 @@ final class PeerContext {
 
     long leaderSilenceMaxNanos = Long.MAX_VALUE;
 
+    /** Whether the application's state is considered wrong, so that no peer may get a snapshot of it (rule C7). */
+    boolean outOfService;
+
     /** The real monotonic clock, used for request deadlines. */
     long realNanos;
 

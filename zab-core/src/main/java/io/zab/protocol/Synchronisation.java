@@ -118,6 +118,7 @@ final class Synchronisation {
             return Transition.STAY;
         }
         context.election.recordTimeout();
+        replication.suspendCandidacyIfWithheld();
         return Transition.look(
                 context, Reason.SYNC_TIMEOUT, "no quorum of " + followers.peers() + " acknowledged the epoch");
     }

@@ -43,11 +43,10 @@ final class ActiveMounts {
     }
 
     void awaitAllActive(Duration timeout) throws TimeoutException, InterruptedException {
-        if (board.suspendedReason() != null) {
+        long until = System.nanoTime() + Nanos.of(timeout);
+        if (!board.awaitReadyOrSuspended(timeout)) {
             return; // The application must finish its start, because only a running node can be repaired.
         }
-        long until = System.nanoTime() + Nanos.of(timeout);
-        board.awaitReady(timeout);
         Blocking.await(() -> awaitActiveOrStopped(until));
         synchronized (this) {
             if (missing != null && !stopped) {

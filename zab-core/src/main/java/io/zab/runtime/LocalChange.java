@@ -5,6 +5,7 @@ import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.control.Control;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.status.PeerErrors;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -36,6 +37,12 @@ record LocalChange(
     @Override
     public @Nullable String unreadyReason(PeerId added) {
         return control.obstacleToVoting(added);
+    }
+
+    @Override
+    public boolean isOutOfService(PeerId peer) {
+        Standing standing = control.standingOf(peer);
+        return standing != null && standing.isOutOfService();
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.zab.runtime;
 
 import io.zab.DeadlinePassedException;
+import io.zab.NotAppliedException;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.control.Control;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.request.DelayedProposals;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
@@ -29,6 +31,7 @@ final class MountGate {
     private final Map<Integer, ArrayDeque<PendingProposal>> held = new TreeMap<>();
 
     private final DelayedProposals delayed;
+    private Standing standing = Standing.UNCHECKED;
     private long expiredAtNanos = System.nanoTime();
 
     MountGate(NodeConfig config, Control control, Permits permits, StatusBoard board, NodeLog log) {
@@ -38,6 +41,20 @@ final class MountGate {
                 new Throttle(config.timeouts().followerTimeout(), System::nanoTime),
                 permits::isThrottled,
                 log.metrics()::onDelayed);
+    }
+
+    /** Fails the held proposals of a node that goes out of service. */
+    void onStanding(Standing next, NodeEffects effects) {
+        standing = next;
+        if (next.isOutOfService()) {
+            String reason =
+                    RequestExceptions.NOT_APPLIED + board.nodeLabel() + " " + next.describe() + ". Use another node";
+            held.values().stream().flatMap(ArrayDeque::stream).forEach(proposal -> {
+                proposal.fail(() -> new NotAppliedException(reason));
+                effects.settle(proposal, EXPIRED);
+            });
+            held.clear();
+        }
     }
 
     void submit(PendingProposal proposal, Peer peer) {
@@ -67,6 +84,9 @@ final class MountGate {
     }
 
     private boolean isActive(PendingProposal proposal) {
+        if (standing == Standing.UNCHECKED) {
+            return false;
+        }
         if (proposal.mount() == 0) {
             return control.offerWrite();
         }

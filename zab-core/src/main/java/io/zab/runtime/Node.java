@@ -100,7 +100,8 @@ final class Node implements ZabNode, DriverControl {
         this.admin = admin;
         this.stages = threads.stages();
         this.metrics = metrics;
-        this.health = new HealthChecks(config.timeouts(), config.addresses().containsKey(config.self()));
+        this.health = new HealthChecks(
+                config.timeouts(), config.addresses().containsKey(config.self()), driver.control()::standingOf);
         this.mounts = mounts;
         this.driver = driver;
         this.mountEvents = mountEvents;

@@ -74,7 +74,7 @@ final class NodeEffects implements Effects {
     private List<PendingOperation<?>> toRelease = new ArrayList<>();
     private final Set<TransferRequest> transfers = new LinkedHashSet<>();
     private final List<Consumer<NodeListener>> events = new ArrayList<>();
-    private boolean readsExpired;
+    private boolean readsNeedReview;
     private long roleSinceNanos = System.nanoTime();
     private final LeaderFlapDetector flapDetector = new LeaderFlapDetector();
 
@@ -117,8 +117,8 @@ final class NodeEffects implements Effects {
             logThread.enqueue(forLog);
             forLog = new ArrayList<>();
         }
-        if (readsExpired) {
-            readsExpired = false;
+        if (readsNeedReview) {
+            readsNeedReview = false;
             forApply.add(new ApplyWork.ForgetReads());
         }
         if (!forApply.isEmpty()) {
@@ -289,7 +289,7 @@ final class NodeEffects implements Effects {
             toRelease.add(read);
         } else {
             RuntimeMark.READ_EXPIRED_IN_THE_QUEUE.hit();
-            readsExpired = true;
+            readsNeedReview = true;
         }
         PeerStatus then = board.peer();
         String stoppedBy = stop.describeFailure();
@@ -366,5 +366,10 @@ final class NodeEffects implements Effects {
     @Override
     public void mark(Mark mark) {
         // For tests only.
+    }
+
+    /** Makes the apply thread check its waiting reads after this round. */
+    void reviewReads() {
+        readsNeedReview = true;
     }
 }

@@ -239,7 +239,7 @@ public final class NodeStarter {
                 applier,
                 runner,
                 new Completions(boot, inflight, callbacks, board),
-                new ReadRunner(reads, callbacks, mailbox),
+                new ReadRunner(reads, callbacks, mailbox, board),
                 snapshots,
                 board,
                 rounds,
@@ -343,6 +343,7 @@ public final class NodeStarter {
                     PeerEntry own = applier.own();
                     return own != null && own.boot().equals(boot);
                 },
+                driver.control()::standingOf,
                 config.snapshotTransactions(),
                 config.snapshotLogBytes());
     }

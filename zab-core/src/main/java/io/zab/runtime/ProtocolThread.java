@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.Reason;
 import io.zab.protocol.Peer;
 import io.zab.protocol.control.Control;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.RoundRunner;
@@ -76,7 +77,13 @@ final class ProtocolThread implements Runnable {
         effects.commitDelay().beginRound(now);
         peer.limitLeaderSilence(status.leaderSilenceMaxNanos());
         peer.tick(now, System.currentTimeMillis());
-        control.tick(status.published(), now);
+        Standing standing = status.standing();
+        if (control.setStanding(standing)) {
+            peer.setOutOfService(standing.isOutOfService());
+            effects.reviewReads();
+            mounts.onStanding(standing, effects);
+        }
+        control.tick(status.withoutStanding(), now);
         // Register all requests first, so that they are still settled if the peer throws on an earlier input.
         for (Input input : inputs) {
             requests.register(input);

@@ -4,6 +4,7 @@ import io.zab.NodeListener;
 import io.zab.Role;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.apply.ApplyStallMonitor;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.Callbacks;
@@ -44,6 +45,7 @@ final class StatusPublisher {
     private final MountEvents mountEvents;
     private final NodeLog log;
 
+    private PeerStatus withoutStanding;
     private long statusNanos;
     private long reasonCheckedNanos;
     private long reasonLoggedNanos;
@@ -65,6 +67,7 @@ final class StatusPublisher {
         this.peer = peer;
         this.effects = effects;
         this.board = board;
+        this.withoutStanding = board.peer();
         this.disk = disk;
         this.stalls = stalls;
         this.onStatus = onStatus;
@@ -101,8 +104,13 @@ final class StatusPublisher {
         }
     }
 
-    PeerStatus published() {
-        return board.peer();
+    /** Returns the last published status, as it would be if the node were in service. */
+    PeerStatus withoutStanding() {
+        return withoutStanding;
+    }
+
+    Standing standing() {
+        return board.standing();
     }
 
     void publishFailure(Throwable failure) {
@@ -131,8 +139,8 @@ final class StatusPublisher {
                 status.role() == Role.LEADING && !status.members().observers().isEmpty();
         board.publishObservers(observed ? peer.observers() : List.of(), now);
         board.publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
-        String suspended = board.suspendedReason();
-        publishAndNotify(suspended == null ? status : status.unready(suspended), now);
+        withoutStanding = status;
+        publishAndNotify(withStanding(status), now);
         if (board.peer().ready()) {
             reasonCheckedNanos = now;
             loggedReason = "";
@@ -140,6 +148,16 @@ final class StatusPublisher {
             reasonCheckedNanos = now;
             logReason(String.valueOf(board.notReadyReason()), now);
         }
+    }
+
+    private PeerStatus withStanding(PeerStatus status) {
+        Standing standing = board.standing();
+        String suspended = board.suspendedReason();
+        if (suspended != null) {
+            return status.unready(
+                    status.notReadyReason() == null ? suspended : suspended + "; " + status.notReadyReason());
+        }
+        return standing != Standing.SERVING && status.ready() ? status.unready("it " + standing.describe()) : status;
     }
 
     private void logReason(String reason, long now) {

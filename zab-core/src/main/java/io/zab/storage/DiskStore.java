@@ -439,6 +439,11 @@ public final class DiskStore implements Store {
     }
 
     @Override
+    public Zxid durableSnapshot() {
+        return meta.current().base();
+    }
+
+    @Override
     public long syncs() {
         return syncs.get();
     }

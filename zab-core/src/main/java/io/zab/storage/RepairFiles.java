@@ -93,16 +93,4 @@ public final class RepairFiles {
     public static DataInputStream read(DiskFile file, String path, Zxid zxid) throws IOException {
         return new DataInputStream(new SnapshotInput(file, path, zxid, () -> {}));
     }
-
-    /** Returns whether the next start would use a snapshot at or after {@code zxid}. */
-    public static boolean isPublished(Disk disk, Zxid zxid) throws IOException {
-        for (String name : disk.list(Snapshots.FOLDER)) {
-            Zxid found = Snapshots.parse(name);
-            if (found != null && !found.isBefore(zxid)) {
-                disk.syncDirectory(Snapshots.FOLDER);
-                return true;
-            }
-        }
-        return false;
-    }
 }

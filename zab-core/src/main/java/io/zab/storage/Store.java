@@ -74,6 +74,11 @@ public interface Store extends AutoCloseable {
         return 1;
     }
 
+    /** Returns the snapshot that a start would use even after a power loss, or {@link Zxid#NONE}. Thread-safe. */
+    default Zxid durableSnapshot() {
+        return Zxid.NONE;
+    }
+
     /** Deletes a snapshot that will not be published. The writing thread calls this after closing the stream. */
     void discardSnapshot(Zxid zxid) throws IOException;
 

@@ -32,15 +32,23 @@ public sealed interface CheckRecord extends Announcement {
      * One node's digest of one state machine.
      *
      * @param version 0 for the hash of a snapshot
-     * @param code identifies the code that computed it: the mount's version and the digest of the empty state
+     * @param code the sum of the mount's version and the digest of the empty state
      * @param agreed the last position at which the sender knows that all voters agreed
      */
     record Digest(
             Zxid position, int id, String mount, int version, long code, long hash, long snapshotHash, Zxid agreed)
             implements CheckRecord {}
 
-    /** Ends a node's report, which is whole if it has {@code digests} digests. */
-    record Reported(Zxid position, int digests, boolean diverged) implements CheckRecord {}
+    /**
+     * Ends a node's report, which is whole if it has {@code digests} digests. A node that was busy states -1.
+     *
+     * @param starting whether the sender has not served since its start; a trailing byte, present only if true
+     */
+    record Reported(Zxid position, int digests, boolean diverged, boolean starting) implements CheckRecord {
+        public Reported(Zxid position, int digests, Standing standing) {
+            this(position, digests, standing == Standing.SUSPENDED, standing.isStarting());
+        }
+    }
 
     record Repair(PeerId node, PeerId source, long timeoutNanos) implements CheckRecord {}
 
@@ -65,6 +73,9 @@ public sealed interface CheckRecord extends Announcement {
             out.putLong(it.snapshotHash).putLong(it.agreed.value());
         } else if (this instanceof Reported it) {
             out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
+            if (it.starting) {
+                out.put(bit(true));
+            }
         } else if (this instanceof Repair it) {
             out.put((byte) 6).putInt(it.node.value()).putInt(it.source.value()).putLong(it.timeoutNanos);
         } else if (this instanceof Repaired it) {
@@ -91,7 +102,7 @@ public sealed interface CheckRecord extends Announcement {
                             in.getLong(),
                             in.getLong(),
                             zxid(in));
-                case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0);
+                case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, in.hasRemaining() && in.get() != 0);
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));
                 default -> null;

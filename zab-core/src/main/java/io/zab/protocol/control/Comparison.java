@@ -8,6 +8,7 @@ import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,8 @@ final class Comparison {
         next.agreed.keySet().removeIf(replica -> !nextVoters.contains(replica.node) && !hasReported(replica.node));
         digests.forEach((subject, all) -> {
             for (List<PeerId> side : sides(all)) {
-                if (isMajority(side.stream()) || (side.size() > 1 && side.size() == all.size())) {
+                if (isMajority(side.stream().filter(this::isInService))
+                        || (side.size() > 1 && side.size() == all.size())) {
                     side.forEach(node -> next.agreed.put(new Replica(subject.id, node), position));
                 }
             }
@@ -71,6 +73,12 @@ final class Comparison {
 
     boolean hasReported(PeerId node) {
         return reports.containsKey(node);
+    }
+
+    /** Returns whether the node has reported, and was not busy. */
+    boolean hasHashed(PeerId node) {
+        Reported report = reports.get(node);
+        return report != null && report.digests() >= 0;
     }
 
     /** Returns the mounts of which all voters have the same digest. */
@@ -130,6 +138,9 @@ final class Comparison {
         if (matchesMajority(node)) {
             return isInMinority(node) ? Verdict.SNAPSHOT_DIFFERS : Verdict.CONFIRMED;
         }
+        if (isDisputed(node)) {
+            return Verdict.DISPUTED;
+        }
         return isInService(node) && !isInMinority(node) ? Verdict.UNDISPUTED : Verdict.DOUBTFUL;
     }
 
@@ -148,12 +159,29 @@ final class Comparison {
                                 .filter(other -> contradicts(all, node, other)))));
     }
 
-    /** If the code differs or the snapshots are equal, the digest may have changed while the state has not. */
+    private boolean isDisputed(PeerId node) {
+        Reported report = reports.get(node);
+        return report != null
+                && report.starting()
+                && ownDigests(node).anyMatch(all -> {
+                    List<PeerId> serving =
+                            all.keySet().stream().filter(this::isServingVoter).toList();
+                    return !serving.isEmpty() && serving.stream().allMatch(other -> contradicts(all, node, other));
+                });
+    }
+
+    /** Two codes with the same 64-bit hash of the empty state differ only by the mounts' versions. */
+    private static boolean hashEmptyStateAlike(Digest one, Digest other) {
+        long difference = one.code() - other.code();
+        return difference == (int) difference;
+    }
+
+    /** If the empty states hash differently or the snapshots are equal, the digest may have changed while the state has not. */
     private boolean contradicts(Map<PeerId, Digest> all, PeerId node, PeerId other) {
         Digest own = Objects.requireNonNull(all.get(node));
         Digest theirs = Objects.requireNonNull(all.get(other));
         return own.hash() != theirs.hash()
-                && own.code() == theirs.code()
+                && hashEmptyStateAlike(own, theirs)
                 && (!confirming || own.snapshotHash() != theirs.snapshotHash());
     }
 
@@ -167,16 +195,31 @@ final class Comparison {
                                         || isMajority(side.stream().filter(this::isInService))));
     }
 
-    /** Returns whether the node is on a side that has fewer voters than another. */
+    /**
+     * Returns whether the node is on a side that has fewer voters in service than another. In a tie of own digests, a side
+     * loses if fewer of its voters serve, or else if it has the state of a suspended node.
+     */
     private boolean isInMinority(PeerId node) {
-        return digests.values().stream().map(Comparison::sides).anyMatch(sides -> {
-            long most = sides.stream().mapToLong(this::votersIn).max().orElse(0);
-            return sides.stream().anyMatch(side -> side.contains(node) && votersIn(side) < most);
+        Comparator<List<PeerId>> byVoters = Comparator.comparingLong(this::votersIn);
+        Comparator<List<PeerId>> byStanding = byVoters.thenComparingLong(
+                        side -> side.stream().filter(this::isServingVoter).count())
+                .thenComparing(side -> side.stream().allMatch(this::isInService));
+        return digests.entrySet().stream().anyMatch(entry -> {
+            Comparator<List<PeerId>> order = entry.getKey().version() == 0 ? byVoters : byStanding;
+            List<List<PeerId>> sides = sides(entry.getValue());
+            List<PeerId> best = Collections.max(sides, order);
+            return sides.stream().anyMatch(side -> side.contains(node) && order.compare(side, best) < 0);
         });
     }
 
     private long votersIn(List<PeerId> side) {
-        return side.stream().filter(voters::contains).count();
+        return side.stream().filter(voters::contains).filter(this::isInService).count();
+    }
+
+    private boolean isServingVoter(PeerId node) {
+        return voters.contains(node)
+                && isInService(node)
+                && !Objects.requireNonNull(reports.get(node)).starting();
     }
 
     private Stream<Map<PeerId, Digest>> ownDigests(PeerId node) {

@@ -30,6 +30,7 @@ public final class Control {
     private final Resizer resizer;
 
     private PeerStatus status;
+    private volatile Standing standing = Standing.UNCHECKED;
     private long now;
     private long payloadRequestedAt;
     private int clusterPayloadBytes;
@@ -69,7 +70,17 @@ public final class Control {
 
     // ---- Rounds
 
-    /** Begins a round, with the status that the application sees. In it, a stalled or suspended node is not ready. */
+    /** Reports this node's standing before a round, and returns whether it has changed. */
+    public boolean setStanding(Standing next) {
+        if (next == standing) {
+            return false;
+        }
+        standing = next;
+        links.sendToAll(new Note.OwnStanding(next));
+        return true;
+    }
+
+    /** Begins a round. In this status, a stalled node is not ready. A suspended one is, because activations need its replies. */
     public void tick(PeerStatus published, long nowNanos) {
         status = published;
         now = nowNanos;
@@ -86,7 +97,9 @@ public final class Control {
             effects.announce(kind);
         }
         if (settings.level() > 1 && settings.listens()) {
-            boolean candidate = status.ready() && status.members().observers().contains(settings.self());
+            boolean candidate = status.ready()
+                    && standing == Standing.SERVING
+                    && status.members().observers().contains(settings.self());
             for (MountVersion own : candidates.poll(candidate, now)) {
                 effects.announce(new Announcement.Runs(own));
             }
@@ -106,7 +119,7 @@ public final class Control {
 
     /** Returns whether the driver may sleep until the next heartbeat. */
     public boolean isIdle() {
-        return status.ready() && activations.isIdle() && relay.isIdle();
+        return status.ready() && standing != Standing.UNCHECKED && activations.isIdle() && relay.isIdle();
     }
 
     // ---- Links
@@ -114,6 +127,7 @@ public final class Control {
     /** Reports a new link, and the peer list of the process at its other end. */
     public void linkUp(PeerId peer, long link, Set<PeerId> listed) {
         links.add(peer, link, listed);
+        links.send(peer, new Note.OwnStanding(standing));
         requestPayloadLimit(peer);
     }
 
@@ -128,11 +142,22 @@ public final class Control {
             relay.onRequest(from, link, request, now);
         } else if (note instanceof Note.Changed reply) {
             relay.onReply(from, reply, now);
+        } else if (note instanceof Note.OwnStanding theirs) {
+            NoteLinks.Link current = links.to(from);
+            if (current != null && current.number == link) {
+                current.standing = theirs.standing();
+            }
         } else if (note instanceof Note.ListEdit edit) {
             resizer.onNote(from, link, edit);
         } else if (note instanceof Note.PayloadRequest request) {
             effects.payloadRequested(from, link, request.bytes());
         }
+    }
+
+    /** Returns the standing of this node or a connected one, or null if it has stated none. Any thread. */
+    public @Nullable Standing standingOf(PeerId peer) {
+        NoteLinks.Link link = links.to(peer);
+        return peer.equals(settings.self()) ? standing : link == null ? null : link.standing;
     }
 
     /** Sends a step of a transfer, and returns false if the peer has no link that carries notes. Any thread. */
@@ -244,6 +269,9 @@ public final class Control {
 
     /** Returns why the peer cannot become a voter yet, with the remedy, or null if it can. */
     public @Nullable String obstacleToVoting(PeerId peer) {
-        return candidates.unreadyReason(peer);
+        Standing theirs = standingOf(peer);
+        return theirs == null || theirs == Standing.SERVING
+                ? candidates.unreadyReason(peer)
+                : "peer " + peer + " " + theirs.describe() + ". Repeat the request when it is ready";
     }
 }

@@ -20,6 +20,9 @@ public sealed interface Note {
     /** States whether the sender follows an edit of its peer list. */
     record ListEdit(boolean open) implements Note {}
 
+    /** States the sender's standing, on each new link and after each change. */
+    record OwnStanding(Standing standing) implements Note {}
+
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {
         /** The order is that of the codes on the wire. */

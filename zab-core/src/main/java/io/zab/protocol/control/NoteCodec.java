@@ -27,11 +27,14 @@ final class NoteCodec {
     private static final int UNKNOWN = 4;
     private static final int PAYLOAD_REQUEST = 16;
     private static final int LIST_EDIT = 32;
+    private static final int STANDING = 33;
 
     /** The kind of a transfer's first step. The other steps follow. */
     private static final int TRANSFER = 48;
 
     private static final List<Note.Transfer.Step> STEPS = List.of(Note.Transfer.Step.values());
+
+    private static final List<Standing> STANDINGS = List.of(Standing.values());
 
     /** Keeps a note far below the transports' limit. */
     static final int IDS_MAX = 1_000;
@@ -61,6 +64,9 @@ final class NoteCodec {
             } else if (note instanceof Note.ListEdit edit) {
                 out.writeByte(LIST_EDIT);
                 out.writeBoolean(edit.open());
+            } else if (note instanceof Note.OwnStanding own) {
+                out.writeByte(STANDING);
+                out.writeByte(STANDINGS.indexOf(own.standing()));
             } else if (note instanceof Note.Transfer transfer) {
                 writeHead(out, TRANSFER + STEPS.indexOf(transfer.step()), transfer.position());
                 out.writeInt(transfer.index());
@@ -103,11 +109,16 @@ final class NoteCodec {
             case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
             case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
+            case STANDING -> readStanding(in.readUnsignedByte());
             case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
                 new Note.Transfer(
                         STEPS.get(kind - TRANSFER), in.readLong(), in.readInt(), ByteBuffer.wrap(in.readAllBytes()));
             default -> null;
         };
+    }
+
+    private static @Nullable Note readStanding(int code) {
+        return code < STANDINGS.size() ? new Note.OwnStanding(STANDINGS.get(code)) : null;
     }
 
     private static Note readChange(int kind, DataInputStream in) throws IOException {

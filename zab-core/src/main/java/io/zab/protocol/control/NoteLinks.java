@@ -2,6 +2,7 @@ package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,6 +15,9 @@ final class NoteLinks {
 
         /** The peer list of the process at the other end. */
         final Set<PeerId> listed;
+
+        /** Null until the peer has stated it. Versions up to 0.4.0 never do. */
+        volatile @Nullable Standing standing;
 
         boolean editReceived;
         boolean editSent;
@@ -44,6 +48,10 @@ final class NoteLinks {
     @Nullable
     Link to(PeerId peer) {
         return links.get(peer);
+    }
+
+    void sendToAll(Note note) {
+        List.copyOf(links.keySet()).forEach(peer -> send(peer, note));
     }
 
     /** Returns false if the peer has no link that carries notes. */

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaControl {
     /** How long to wait for a node that may be down or run an older version. */
     public static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
-
-    /** Whether this node may serve its state. */
-    public enum Standing {
-        SERVING,
-        SUSPENDED
-    }
 
     private enum Phase {
         /** The node replays the records from before its start, and acts on none of them. */
@@ -49,6 +45,7 @@ public final class ReplicaControl {
     private final PeerId self;
     private final ReplicaEffects effects;
     private final Schedule schedule;
+    private final StartCheck start;
     private final Map<Integer, Zxid> agreements;
     private final Map<PeerId, Prepared> prepared = new TreeMap<>();
     private final Map<PeerId, Repaired> repaired = new TreeMap<>();
@@ -64,17 +61,34 @@ public final class ReplicaControl {
     private Map<PeerId, Verdict> verdicts = Collections.emptyMap();
     private Zxid lastForced = Zxid.NONE;
 
-    /** Starts with the standing and the agreements that an earlier process has stored. */
+    /**
+     * Starts with what an earlier process has stored.
+     *
+     * @param standings returns what a peer has stated about itself, or null
+     */
     public ReplicaControl(
-            PeerId self, Standing standing, Map<Integer, Zxid> agreements, ReplicaEffects effects, long now) {
+            PeerId self,
+            boolean suspended,
+            Map<Integer, Zxid> agreements,
+            Function<PeerId, @Nullable Standing> standings,
+            ReplicaEffects effects,
+            long now) {
         this.self = self;
-        this.standing = standing;
+        this.standing = suspended ? Standing.SUSPENDED : Standing.UNCHECKED;
+        this.start = new StartCheck(self, standings);
         this.agreements = new TreeMap<>(agreements);
         this.effects = effects;
         this.schedule = new Schedule(now);
     }
 
     // ---- Inputs
+
+    /** Reports that no comparison could take this process out of service, so that it need not wait for one. */
+    public synchronized void skipStartCheck() {
+        if (standing == Standing.UNCHECKED) {
+            endStartCheck(Standing.SERVING);
+        }
+    }
 
     /** Reports a peer's registration record, and whether the cluster had data by then. */
     public synchronized void registered(PeerId peer, boolean hasData, PeerMembers members) {
@@ -116,6 +130,7 @@ public final class ReplicaControl {
     public synchronized void applied(PeerId from, CheckRecord record, Zxid position, PeerMembers members, long now) {
         if (record instanceof Prepare && !isReplaying()) {
             schedule.postpone(now);
+            start.onPrepare(position);
             effects.prepare(position);
         } else if (record instanceof Prepared reply) {
             prepared.put(from, reply);
@@ -144,7 +159,9 @@ public final class ReplicaControl {
         schedule.onComparison();
         if (!isReplaying()) {
             phase = Phase.COMPARING;
-            effects.report(position, compare.confirming(), isSuspended() && !compare.forced());
+            start.onComparison();
+            effects.report(
+                    position, compare.confirming(), compare.forced() && isSuspended() ? Standing.SERVING : standing);
         }
     }
 
@@ -199,6 +216,9 @@ public final class ReplicaControl {
 
     /** Publishes a finished comparison, and returns whether this node should start the next one. */
     public synchronized boolean advance(PeerStatus status, long now) {
+        if (standing.isStarting()) {
+            advanceStartCheck(status, now);
+        }
         if (unpublished) {
             awaited.removeIf(current::hasReported);
             if (now - beganNanos >= SILENCE_NANOS) {
@@ -211,11 +231,35 @@ public final class ReplicaControl {
         }
         PeerMembers members = status.members();
         boolean alone = members.voters().size() + members.observers().size() < 2 && !isSuspended();
-        boolean due = schedule.isDue(now, List.copyOf(members.voters()).indexOf(self));
+        boolean due = schedule.isDue(now, List.copyOf(members.voters()).indexOf(self))
+                || (standing == Standing.DISPUTED && schedule.isRetryDue(now));
         if (due || !status.ready()) {
             schedule.postpone(now);
         }
-        return due && status.ready() && !alone;
+        return due && status.ready() && !alone && standing != Standing.UNCHECKED;
+    }
+
+    private void advanceStartCheck(PeerStatus status, long now) {
+        boolean upToDate = status.ready() && !isReplaying();
+        start.tick(upToDate, now);
+        if (!upToDate) {
+            return;
+        }
+        Comparison joined = phase == Phase.COMPARING ? current : null;
+        Standing next = start.decide(standing, joined, status);
+        if (next != standing) {
+            if (joined == null || !joined.hasHashed(self)) {
+                schedule.onDoubt();
+            }
+            endStartCheck(next);
+        } else if (standing == Standing.UNCHECKED) {
+            Optional.ofNullable(start.poll(joined, status, this::repliesTo)).ifPresent(effects::propose);
+        }
+    }
+
+    private void endStartCheck(Standing next) {
+        standing = next;
+        effects.startCheckEnded();
     }
 
     private void publish(PeerMembers members) {
@@ -233,6 +277,10 @@ public final class ReplicaControl {
 
     public boolean isReplaying() {
         return phase == Phase.REPLAYING;
+    }
+
+    public synchronized Standing standing() {
+        return standing;
     }
 
     public synchronized boolean isSuspended() {
@@ -258,7 +306,7 @@ public final class ReplicaControl {
     }
 
     public synchronized boolean needsConfirmation() {
-        return !isSuspended() && current.verdict(self) == Verdict.OUTVOTED;
+        return standing == Standing.DISPUTED || (!isSuspended() && current.verdict(self) == Verdict.OUTVOTED);
     }
 
     /** Returns this node, and the voters and observers that are connected to it. */

@@ -13,9 +13,15 @@ public interface ReplicaEffects {
     /**
      * Hashes the states at this position, and proposes the digests and a {@link CheckRecord.Reported}.
      *
-     * @param diverged whether the report must deny this node a say
+     * @param standing what the report must state
      */
-    void report(Zxid position, boolean confirming, boolean diverged);
+    void report(Zxid position, boolean confirming, Standing standing);
+
+    /** Proposes a record, which may be lost. Any thread. */
+    void propose(CheckRecord record);
+
+    /** Reports that a new process now serves or is disputed. Any thread. */
+    void startCheckEnded();
 
     /** Takes this node out of service, also after a restart. */
     void suspend(ReplicaComparison evidence);

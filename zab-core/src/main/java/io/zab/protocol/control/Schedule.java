@@ -47,6 +47,11 @@ final class Schedule {
         hashNanos = nanos;
     }
 
+    /** Returns whether a disputed node compares again. A missing voter may have reconnected without a restart. */
+    boolean isRetryDue(long now) {
+        return now - activeAt >= Math.max(10 * SECOND, PAUSE_FACTOR * hashNanos);
+    }
+
     /** @param rank this node's index among the voters, which staggers them; -1 on an observer */
     boolean isDue(long now, int rank) {
         if (urgent) {

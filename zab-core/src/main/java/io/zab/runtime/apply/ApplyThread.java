@@ -207,6 +207,7 @@ public final class ApplyThread implements Runnable {
             runReads();
         } else if (next instanceof ApplyWork.ForgetReads) {
             reads.forgetExpired();
+            runReads();
         }
     }
 

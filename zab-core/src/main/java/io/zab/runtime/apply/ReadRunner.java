@@ -1,10 +1,14 @@
 package io.zab.runtime.apply;
 
+import io.zab.NotAppliedException;
 import io.zab.Zxid;
 import io.zab.protocol.PendingReads;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
 import java.util.ArrayList;
@@ -16,6 +20,11 @@ import java.util.List;
  */
 public final class ReadRunner {
     private final PendingReads<ApplyWork.Read> waiting = new PendingReads<>();
+
+    /** The linearizable reads that are due, but wait for the comparison after the start (rule C6). */
+    private final List<ApplyWork.Read> held = new ArrayList<>();
+
+    private final StatusBoard board;
     private final OpenReads open;
     private final Callbacks callbacks;
     private final Mailbox<Input> protocol;
@@ -23,7 +32,8 @@ public final class ReadRunner {
     private List<PendingRead<?>> done = new ArrayList<>();
     private long doneNanos;
 
-    public ReadRunner(OpenReads open, Callbacks callbacks, Mailbox<Input> protocol) {
+    public ReadRunner(OpenReads open, Callbacks callbacks, Mailbox<Input> protocol, StatusBoard board) {
+        this.board = board;
         this.open = open;
         this.callbacks = callbacks;
         this.protocol = protocol;
@@ -33,8 +43,10 @@ public final class ReadRunner {
         waiting.add(read.point(), read);
     }
 
-    /** Releases expired reads. Their zxid may never be applied, for example if it comes from another cluster. */
+    /** Queues the held reads again, and releases expired ones. A zxid from another cluster, for example, is never applied. */
     void forgetExpired() {
+        held.forEach(this::add);
+        held.clear();
         waiting.removeIf(read -> read.read().isDecided(), read -> done.add(read.read()));
         flush();
     }
@@ -46,6 +58,11 @@ public final class ReadRunner {
 
     private void run(ApplyWork.Read next) {
         PendingRead<?> read = next.read();
+        Standing standing = board.standing();
+        if (standing == Standing.UNCHECKED && !read.isLocal() && !read.isDecided()) {
+            held.add(next);
+            return;
+        }
         long now = System.nanoTime();
         if (!done.isEmpty() && now - doneNanos >= Completions.TOGETHER_NANOS) {
             flush();
@@ -53,7 +70,7 @@ public final class ReadRunner {
         if (done.isEmpty()) {
             doneNanos = now;
         }
-        if (read.run(next.point())) {
+        if (standing.isOutOfService() ? refuse(read, standing) : read.run(next.point())) {
             open.remove(read);
             decided.add(read);
         }
@@ -61,6 +78,11 @@ public final class ReadRunner {
         if (done.size() >= Completions.TOGETHER_MAX) {
             flush();
         }
+    }
+
+    private boolean refuse(PendingRead<?> read, Standing standing) {
+        return read.fail(() -> new NotAppliedException(
+                RequestExceptions.NOT_READ + board.nodeLabel() + " " + standing.describe() + ". Use another node"));
     }
 
     /** Delivers the collected outcomes and reports them to the protocol. */

@@ -19,6 +19,7 @@ import io.zab.runtime.support.Permits;
 import io.zab.runtime.support.StopSignal;
 import io.zab.storage.Disk;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -56,6 +57,13 @@ public record CheckContext(
             permits.releaseControl(1);
         }
         return ZabFuture.failed(new NotAppliedException("the node is overloaded or closed"));
+    }
+
+    /** Returns whether the payload limit admits the digest of each state machine. */
+    boolean digestsFit() {
+        return machines.machines(true).stream()
+                .mapToInt(machine -> machine.mount().name().getBytes(StandardCharsets.UTF_8).length)
+                .allMatch(nameBytes -> DIGEST_BYTES_MIN + nameBytes <= payloadBytesMax.getAsInt());
     }
 
     /** If the record is lost, this node is reported as unchecked. */

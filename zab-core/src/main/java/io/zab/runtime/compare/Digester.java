@@ -8,9 +8,11 @@ import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.mount.MountTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Digester {
     private final CheckContext context;
     private final Map<Integer, Long> emptyHashes = new ConcurrentHashMap<>();
+
+    /** The mounts whose state machines define their digests. */
+    private final Set<Integer> withOwnDigest = new HashSet<>();
 
     Digester(CheckContext context) {
         this.context = context;
@@ -35,6 +40,7 @@ final class Digester {
                 return digest.version() == 0 ? null : digest.view(machine.snapshot());
             });
             if (view != null) {
+                withOwnDigest.add(machine.mount().id());
                 tasks.add(() ->
                         attempt(machine, () -> emptyHashes.put(machine.mount().id(), hash(view))));
             }
@@ -42,6 +48,11 @@ final class Digester {
         if (!tasks.isEmpty()) {
             context.snapshots().runInstead(() -> tasks.forEach(Runnable::run), () -> {});
         }
+    }
+
+    boolean hasOwnDigest(boolean onlyInUse) {
+        return context.machines().machines(onlyInUse).stream()
+                .anyMatch(machine -> withOwnDigest.contains(machine.mount().id()));
     }
 
     /** Returns a task for each state machine that is compared. A task that fails returns null. */

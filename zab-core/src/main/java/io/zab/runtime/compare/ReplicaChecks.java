@@ -13,6 +13,7 @@ import io.zab.protocol.control.CheckRecord.Repaired;
 import io.zab.protocol.control.CheckRecord.Reported;
 import io.zab.protocol.control.ReplicaControl;
 import io.zab.protocol.control.ReplicaEffects;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +50,15 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     /** Whether a repair has used the current batch's position for its snapshot. */
     private boolean replaced;
 
+    /** The node whose state is being copied. */
+    private volatile @Nullable PeerId source;
+
     /** @param registered whether this process's registration record has been applied */
     public ReplicaChecks(
             CheckContext context,
             StateRepair repair,
             BooleanSupplier registered,
+            Function<PeerId, @Nullable Standing> standings,
             long everyTransactions,
             long everyBytes) {
         this.context = context;
@@ -64,10 +70,9 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         try {
             control = new ReplicaControl(
                     context.self(),
-                    context.disk().exists(RepairFiles.MARKER)
-                            ? ReplicaControl.Standing.SUSPENDED
-                            : ReplicaControl.Standing.SERVING,
+                    context.disk().exists(RepairFiles.MARKER),
                     RepairFiles.readAgreements(context.disk()),
+                    standings,
                     this,
                     System.nanoTime());
         } catch (IOException e) {
@@ -85,6 +90,9 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     @Override
     public void onStart() {
         digester.hashEmptyStates();
+        if (!digester.hasOwnDigest(false)) {
+            control.skipStartCheck();
+        }
     }
 
     @Override
@@ -113,6 +121,9 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     private void checkCaughtUp() {
         if (control.isReplaying() && registered.getAsBoolean()) {
+            if (!hasData || !digester.hasOwnDigest(true) || !context.digestsFit()) {
+                control.skipStartCheck();
+            }
             control.caughtUp(hasData, members());
         }
     }
@@ -151,19 +162,19 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     @Override
-    public void report(Zxid position, boolean confirming, boolean diverged) {
-        deferred.add(() -> hash(position, confirming, diverged));
+    public void report(Zxid position, boolean confirming, Standing standing) {
+        deferred.add(() -> hash(position, confirming, standing));
     }
 
-    private void hash(Zxid position, boolean confirming, boolean diverged) {
+    private void hash(Zxid position, boolean confirming, Standing standing) {
         context.snapshots().postpone(0);
         if (context.snapshots().thread() != null) {
-            context.send(new Reported(position, -1, control.isSuspended()));
+            context.send(new Reported(position, -1, control.standing()));
             return;
         }
         long began = System.nanoTime();
         List<Supplier<@Nullable Digest>> tasks = digester.capture(position, confirming, control::votersAgreedAt);
-        Reported end = new Reported(position, tasks.size(), diverged);
+        Reported end = new Reported(position, tasks.size(), standing);
         context.snapshots()
                 .runInstead(
                         () -> {
@@ -173,6 +184,19 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
                             control.hashed(System.nanoTime() - began);
                         },
                         () -> context.send(end));
+    }
+
+    @Override
+    public void propose(CheckRecord record) {
+        context.send(record);
+    }
+
+    @Override
+    public void startCheckEnded() {
+        publishService();
+        if (control.standing() == Standing.DISPUTED) {
+            context.log().warn("not serving: " + context.board().suspendedReason(), null);
+        }
     }
 
     @Override
@@ -225,24 +249,39 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     private void replaceState(Repair request, Zxid position) {
-        context.board().publishSuspended("the node is copying the state of node " + request.source());
+        source = request.source();
+        publishService();
         String error = repair.receive(request);
         if (error.isEmpty()) {
             control.repaired();
             storeMarker("");
             onRestore();
         }
+        source = null;
         publishService();
         context.send(new Repaired(position, error));
         replaced = true;
     }
 
     private void publishService() {
-        context.board()
-                .publishSuspended(
-                        control.isSuspended()
-                                ? "the state of this node differs from that of a majority of the voters. It still votes, but serves nothing until it is repaired with the repair command or ClusterAdmin.repair"
-                                : null);
+        synchronized (control) {
+            PeerId from = source;
+            Standing standing = control.standing();
+            context.board()
+                    .publishStanding(
+                            standing,
+                            from == null ? explain(standing) : "the node is copying the state of node " + from);
+        }
+    }
+
+    private static @Nullable String explain(Standing standing) {
+        return switch (standing) {
+            case SERVING, UNCHECKED -> null;
+            case DISPUTED ->
+                "the state of this node differs from that of the voters that serve, and no majority has decided. Start the voters that are down, undo the release, or repair the wrong node";
+            case SUSPENDED ->
+                "the state of this node differs from that of a majority of the voters. It still votes, but serves nothing until it is repaired with the repair command or ClusterAdmin.repair";
+        };
     }
 
     private void storeMarker(String reason) {

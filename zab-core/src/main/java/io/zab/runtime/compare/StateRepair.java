@@ -86,7 +86,7 @@ public final class StateRepair {
             }
             context.mailbox().put(peer -> peer.snapshotWritten(header.zxid()));
             // This waits only for the node's own disk, whose stalls are monitored.
-            while (!RepairFiles.isPublished(context.disk(), header.zxid())) {
+            while (store.durableSnapshot().isBefore(header.zxid())) {
                 context.requireRunning();
                 Thread.sleep(10);
             }

@@ -113,7 +113,7 @@ public abstract class PendingOperation<T extends @Nullable Object> {
     }
 
     /**
-     * Sets a failure; returns false if an outcome was already decided. Protocol thread. The exception is created on
+     * Sets a failure; returns false if an outcome was already decided. The exception is created on
      * delivery, because creating many is slow.
      */
     public boolean fail(Supplier<? extends Throwable> failed) {

@@ -7,9 +7,11 @@ import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.Zxid;
+import io.zab.protocol.control.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a node's health from its published state. Thread-safe. */
@@ -22,8 +24,10 @@ public final class HealthChecks {
 
     private final Duration timeout;
     private final boolean listens;
+    private final Function<PeerId, @Nullable Standing> standings;
 
-    public HealthChecks(Timeouts timeouts, boolean listens) {
+    public HealthChecks(Timeouts timeouts, boolean listens, Function<PeerId, @Nullable Standing> standings) {
+        this.standings = standings;
         this.listens = listens;
         this.timeout = timeouts.followerTimeout();
     }
@@ -114,6 +118,10 @@ public final class HealthChecks {
         Zxid stored = progress.stored().get(peer.id());
         if (stored == null || !peer.voter()) {
             return "is not known to be a voting member in epoch " + progress.epoch();
+        }
+        Standing standing = standings.apply(peer.id());
+        if (standing != null && standing != Standing.SERVING) {
+            return standing.describe();
         }
         return stored.isBefore(progress.required())
                 ? "has reported zxid " + stored + ", but " + progress.required() + " is committed"

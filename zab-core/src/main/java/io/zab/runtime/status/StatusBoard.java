@@ -11,6 +11,7 @@ import io.zab.Zxid;
 import io.zab.concurrent.Blocking;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Permits;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class StatusBoard {
     private volatile Observers observers = new Observers(List.of(), 0);
     private volatile List<PeerId> blocked = List.of();
     private volatile Zxid applied;
+    private volatile Standing standing = Standing.SERVING;
     private volatile @Nullable String suspended;
     private volatile @Nullable String incomplete;
     private volatile @Nullable Throwable failure;
@@ -118,8 +120,15 @@ public final class StatusBoard {
         blocked = peers;
     }
 
-    public void publishSuspended(@Nullable String reason) {
-        suspended = reason;
+    /** A reader that needs both values must read the standing first. */
+    public void publishStanding(Standing next, @Nullable String suspendedReason) {
+        suspended = suspendedReason;
+        standing = next;
+        signal();
+    }
+
+    public Standing standing() {
+        return standing;
     }
 
     /** Returns why the node's state must not be used, or null if it may be. */
@@ -264,6 +273,15 @@ public final class StatusBoard {
     }
 
     public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
+        await(timeout, false);
+    }
+
+    /** Returns false as soon as the node is suspended. */
+    public boolean awaitReadyOrSuspended(Duration timeout) throws TimeoutException, InterruptedException {
+        return suspended == null && await(timeout, true);
+    }
+
+    private boolean await(Duration timeout, boolean untilSuspended) throws TimeoutException, InterruptedException {
         lock.lockInterruptibly();
         try {
             long until = System.nanoTime() + Nanos.of(timeout);
@@ -277,8 +295,8 @@ public final class StatusBoard {
                 if (peer.role() == Role.STOPPED) {
                     throw new ZabException(nodeLabel() + " is closed and will not become ready. Build a new one");
                 }
-                if (peer.ready()) {
-                    return;
+                if (peer.ready() || (untilSuspended && suspended != null)) {
+                    return peer.ready();
                 }
                 if (left <= 0) {
                     throw new TimeoutException(

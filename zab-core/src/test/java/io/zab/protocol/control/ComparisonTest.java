@@ -19,7 +19,7 @@ class ComparisonTest {
         comparison.add(
                 PeerId.of(node),
                 new Digest(comparison.position, 1, "sum", version, code, hash, snapshotHash, Zxid.NONE));
-        comparison.add(PeerId.of(node), new Reported(comparison.position, 1, false));
+        comparison.add(PeerId.of(node), new Reported(comparison.position, 1, Standing.SERVING));
     }
 
     private void hashes(long... hashes) {
@@ -80,8 +80,24 @@ class ComparisonTest {
     @Test
     void digestFromOtherCodeStopsNoNode() {
         hashes(7, 7);
-        report(3, 1, 1, 8, 8);
+        report(3, 1, 0x5eed_0000_0000L, 8, 8);
         assertThat(outvoted()).isEmpty();
+    }
+
+    @Test
+    void raisedMountVersionDoesNotExcuseADifference() {
+        hashes(7, 7);
+        report(3, 1, 1, 8, 8);
+        assertThat(outvoted()).containsExactly(THIRD);
+    }
+
+    @Test
+    void lastCorrectNodeIsTheOnlySourceForARepair() {
+        hashes(7, 8, 8);
+        comparison.add(THIRD, new Reported(comparison.position, 1, Standing.SUSPENDED));
+        assertThat(VOTERS)
+                .filteredOn(node -> comparison.verdict(node).allowsCopy())
+                .containsExactly(PeerId.of(1));
     }
 
     @Test
@@ -94,7 +110,7 @@ class ComparisonTest {
     @Test
     void copyOfADivergedStateMakesNoMajority() {
         hashes(7, 8, 8);
-        comparison.add(THIRD, new Reported(comparison.position, 1, true));
+        comparison.add(THIRD, new Reported(comparison.position, 1, Standing.SUSPENDED));
         assertThat(outvoted()).isEmpty();
         assertThat(comparison.verdict(THIRD).endsSuspension()).isFalse();
     }
@@ -102,7 +118,7 @@ class ComparisonTest {
     @Test
     void failedDigestDoesNotClearADivergedNode() {
         hashes(7, 7);
-        comparison.add(THIRD, new Reported(comparison.position, 1, true));
+        comparison.add(THIRD, new Reported(comparison.position, 1, Standing.SUSPENDED));
         assertThat(comparison.verdict(THIRD).endsSuspension()).isFalse();
     }
 

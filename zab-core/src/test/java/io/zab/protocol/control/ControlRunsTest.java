@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Checks rules C1 to C5 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
+/** Checks rules C1 to C6 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
 class ControlRunsTest {
     /** The only node whose state is ever corrupt, so that every majority is correct. */
     private static final PeerId FRAGILE = PeerId.of(3);
@@ -119,17 +119,36 @@ class ControlRunsTest {
         }
         cluster.runOneSecond();
         cluster.await("all are ready", ModelNode::isReady);
-        repair();
+        startWithWrongState();
         cluster.await("version 2 is active", node -> node.control.activeVersion(ModelNode.MOUNT) >= 2);
         cluster.await("the requested version is active", node -> {
             node.control.needVersion(ModelNode.MOUNT, ModelNode.NEWEST);
             return node.control.activeVersion(ModelNode.MOUNT) == ModelNode.NEWEST;
         });
+        repair();
         cluster.await("each change has one answer", node -> node.unansweredChanges == 0);
         resizeTo(cluster.voters);
         resizeTo(anyList());
         cluster.await("all are idle", node -> node.control.isIdle());
         assertThat(cluster.running).containsOnlyKeys(ModelCluster.ALL);
+    }
+
+    /** The node stays suspended during the activations that follow. */
+    private void startWithWrongState() {
+        cluster.await("the others serve", node -> node.id.equals(FRAGILE) || serves(node));
+        if (cluster.random.nextBoolean()) {
+            cluster.directory(FRAGILE).corrupt = true;
+            cluster.restart(FRAGILE, ModelNode.NEWEST, list);
+            ModelNode wrong = cluster.running.get(FRAGILE);
+            cluster.await("a wrong release is stopped", any -> {
+                assertThat(serves(wrong)).as("rule C6: the wrong node serves").isFalse();
+                return wrong.isReady() && wrong.replica.control.isSuspended();
+            });
+        }
+    }
+
+    private static boolean serves(ModelNode node) {
+        return node.replica.control.standing() == Standing.SERVING;
     }
 
     private void repair() {
@@ -139,7 +158,7 @@ class ControlRunsTest {
                 "a corrupt node is suspended",
                 node -> node.replica.control.isSuspended() == cluster.directory(node.id).corrupt);
         first.announce(new CheckRecord.Repair(FRAGILE, first.id, 0));
-        cluster.await("all serve", node -> !node.replica.control.isSuspended());
+        cluster.await("all serve", ControlRunsTest::serves);
     }
 
     private void resizeTo(SortedSet<PeerId> voters) {

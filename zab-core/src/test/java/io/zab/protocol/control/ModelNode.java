@@ -36,7 +36,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         ListHistory.@Nullable Stored history;
         SortedSet<PeerId> listed = ModelCluster.ALL;
         Set<PeerId> voters = Set.of();
-        ReplicaControl.Standing standing = ReplicaControl.Standing.SERVING;
+        boolean suspended;
         boolean corrupt;
 
         /** The voters when the list was last edited, until the node sees others. */
@@ -153,7 +153,8 @@ final class ModelNode extends IgnoredEffects implements MachineView {
 
     void round() {
         PeerStatus status = status();
-        control.tick(replica.control.isSuspended() ? status.unready("suspended") : status, cluster.now);
+        control.setStanding(replica.control.standing());
+        control.tick(status, cluster.now);
         int end = cluster.fault(30) ? cluster.random.nextInt(applied, cluster.log.size() + 1) : cluster.log.size();
         while (applied < end && isRunning()) {
             apply(cluster.log.get(applied++), status);

@@ -20,6 +20,9 @@ final class ModelReplica implements ReplicaEffects {
     /** Stands for a release that changes the digest of equal states without declaring it. */
     private final int digestOffset;
 
+    /** Whether the node is writing a snapshot. */
+    boolean busy;
+
     private boolean preparing;
     private boolean confirming;
 
@@ -28,7 +31,8 @@ final class ModelReplica implements ReplicaEffects {
         this.node = node;
         directory = cluster.directory(node.id);
         digestOffset = cluster.fault(20) ? 1 : 0;
-        control = new ReplicaControl(node.id, directory.standing, Map.of(), this, cluster.now);
+        control =
+                new ReplicaControl(node.id, directory.suspended, Map.of(), node.control::standingOf, this, cluster.now);
     }
 
     boolean hasUsualDigest() {
@@ -57,15 +61,29 @@ final class ModelReplica implements ReplicaEffects {
 
     @Override
     public void prepare(Zxid position) {
-        node.announce(new CheckRecord.Prepared(position, false));
+        node.announce(new CheckRecord.Prepared(position, busy));
     }
 
     @Override
-    public void report(Zxid position, boolean confirms, boolean diverged) {
+    public void report(Zxid position, boolean confirms, Standing standing) {
+        if (busy) {
+            node.announce(new CheckRecord.Reported(position, -1, standing));
+            return;
+        }
         long state = directory.corrupt ? -position.value() : position.value();
         node.announce(
                 new CheckRecord.Digest(position, 0, "", 1, 0, state + digestOffset, confirms ? state : 0, Zxid.NONE));
-        node.announce(new CheckRecord.Reported(position, 1, diverged));
+        node.announce(new CheckRecord.Reported(position, 1, standing));
+    }
+
+    @Override
+    public void propose(CheckRecord record) {
+        node.announce(record);
+    }
+
+    @Override
+    public void startCheckEnded() {
+        cluster.trace(node.id + " is " + control.standing());
     }
 
     @Override
@@ -74,20 +92,20 @@ final class ModelReplica implements ReplicaEffects {
         assertThat(directory.corrupt)
                 .as("rule C4: suspended node %s is corrupt", node.id)
                 .isTrue();
-        directory.standing = ReplicaControl.Standing.SUSPENDED;
+        directory.suspended = true;
     }
 
     @Override
     public void resume(ReplicaComparison evidence) {
         assertThat(directory.corrupt).as("resumed node %s is corrupt", node.id).isFalse();
-        directory.standing = ReplicaControl.Standing.SERVING;
+        directory.suspended = false;
     }
 
     @Override
     public void receiveState(CheckRecord.Repair request, Zxid position) {
         cluster.trace("repair " + node.id);
         directory.corrupt = cluster.directory(request.source()).corrupt;
-        directory.standing = ReplicaControl.Standing.SERVING;
+        directory.suspended = false;
         control.repaired();
         node.announce(new CheckRecord.Repaired(position, ""));
     }

@@ -46,6 +46,10 @@ class NoteTest {
         assertBytes(new Note.PayloadRequest(1 << 20), "10 00100000");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
+        assertBytes(new Note.OwnStanding(Standing.SERVING), "21 00");
+        assertBytes(new Note.OwnStanding(Standing.UNCHECKED), "21 01");
+        assertBytes(new Note.OwnStanding(Standing.DISPUTED), "21 02");
+        assertBytes(new Note.OwnStanding(Standing.SUSPENDED), "21 03");
     }
 
     @Test

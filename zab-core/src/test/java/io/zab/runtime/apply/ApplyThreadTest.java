@@ -103,7 +103,7 @@ class ApplyThreadTest {
             new Applier(SELF, BOOT, null),
             runner,
             new Completions(BOOT, inflight, callbacks, board),
-            new ReadRunner(reads, callbacks, protocol),
+            new ReadRunner(reads, callbacks, protocol, board),
             new SnapshotWriter(
                     runner,
                     store,

@@ -31,7 +31,8 @@ class CheckRecordTest {
                 new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1)),
                 "04 0000000400000002 00000001 016d 00000002"
                         + " 0000000000000003 0000000000000004 0000000000000005 0000000400000001");
-        assertBytes(new CheckRecord.Reported(at, 2, true), "05 0000000400000002 00000002 01");
+        assertBytes(new CheckRecord.Reported(at, 2, true, false), "05 0000000400000002 00000002 01");
+        assertBytes(new CheckRecord.Reported(at, 2, false, true), "05 0000000400000002 00000002 00 01");
         assertBytes(new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3), "06 00000001 00000002 0000000000000003");
         assertBytes(new CheckRecord.Repaired(at, "no"), "07 0000000400000002 026e6f");
     }
@@ -44,7 +45,7 @@ class CheckRecordTest {
                 new CheckRecord.Prepared(at, true),
                 new CheckRecord.Compare(at, true, true),
                 new CheckRecord.Digest(at, 1, "m".repeat(64), 2, 3, 4, 5, Zxid.NONE),
-                new CheckRecord.Reported(at, 2, true),
+                new CheckRecord.Reported(at, 2, true, false),
                 new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3),
                 new CheckRecord.Repaired(at, "error"))) {
             ByteBuffer bytes = ByteBuffer.wrap(record.encode());

@@ -100,7 +100,7 @@ final class Deployment {
     }
 
     /** The public API offers no storage on a custom disk. */
-    private static Storage storageOn(Disk disk) {
+    static Storage storageOn(Disk disk) {
         try {
             var constructor = Storage.class.getDeclaredConstructor(Disk.class);
             constructor.setAccessible(true);

@@ -150,9 +150,7 @@ final class OperatedRun extends ThreadedRun {
         super.burst(choices);
         for (int id : incarnations.keySet()) {
             workload.submit(clients.get(id));
-            if (!repairs.mayServeWrongState(id)) {
-                workload.track(workload.read(clients.get(id), Workload.DEADLINE));
-            }
+            workload.track(workload.read(clients.get(id), Workload.DEADLINE));
         }
     }
 

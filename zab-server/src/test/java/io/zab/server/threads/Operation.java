@@ -56,7 +56,7 @@ record Operation(Kind kind, int node, int variant) {
 
         /** Returns the kinds that run only on request, because zab fails their checks. */
         static Set<Kind> failing() {
-            return EnumSet.of(WRONG_ROLLOUT, WRONG_VOTER, UNDO_PAYLOAD, UNDO_MOUNT, STALE_LIST);
+            return EnumSet.of(UNDO_PAYLOAD, UNDO_MOUNT, STALE_LIST);
         }
     }
 

@@ -15,7 +15,6 @@ final class Repairs {
     private final OperatedRun run;
     private final Set<PeerId> everWrong = new TreeSet<>();
     private int wrong = NONE;
-    private boolean outvotedVoter;
 
     Repairs(OperatedRun run) {
         this.run = run;
@@ -24,10 +23,6 @@ final class Repairs {
     /** Whether the node has run a wrong release, and has not been repaired since. */
     boolean isWrong(int id) {
         return id == wrong;
-    }
-
-    boolean mayServeWrongState(int id) {
-        return isWrong(id) && !outvotedVoter;
     }
 
     /** A rollout continues as soon as its first node is ready, so a wrong node must never be. */
@@ -55,7 +50,6 @@ final class Repairs {
                 "WrongNodeIsSuspended",
                 deadline -> run.node(other).admin().compareReplicas(deadline),
                 result -> isSuspended(id));
-        outvotedVoter = run.deployment.voters.contains(id);
         run.writeSnapshots(other, choices);
         run.deploy(id, run.deployment.release);
     }
@@ -69,7 +63,6 @@ final class Repairs {
         repairWrongNode();
         run.serve();
         wrong = id;
-        outvotedVoter = false;
         run.deploy(id, release.withBug());
         everWrong.add(run.node(id).status().id());
     }

@@ -12,6 +12,8 @@ import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Timeouts;
 import io.zab.Transaction;
+import io.zab.VoterChange;
+import io.zab.ZabNode;
 import io.zab.Zxid;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -33,7 +35,7 @@ class ReplicaRepairTest {
         final AtomicInteger views = new AtomicInteger();
         final AtomicInteger written = new AtomicInteger();
         volatile long total;
-        volatile int error;
+        volatile int error = releaseError;
         volatile boolean overlapped;
         volatile boolean failsToRestore;
         volatile boolean failsToDigest;
@@ -82,6 +84,7 @@ class ReplicaRepairTest {
     }
 
     private volatile boolean ownDigest = true;
+    private volatile int releaseError;
     private TestCluster<Sum> cluster;
 
     private void start(int snapshotEvery) throws Exception {
@@ -155,6 +158,35 @@ class ReplicaRepairTest {
         cluster.awaitReady(bad);
         add(bad);
         assertThat(cluster.get(bad).total).isEqualTo(4);
+    }
+
+    @Test
+    void wrongReleaseAnswersNoRequestAndDoesNotCount(@TempDir Path folder) throws Exception {
+        start(1000);
+        cluster.awaitConverged();
+        releaseError = 1;
+        cluster.restart(3);
+        ZabNode wrong = cluster.node(3);
+        var requests = List.of(
+                wrong.read(() -> 1, WAIT),
+                wrong.propose(new byte[1], WAIT),
+                wrong.admin().backup(folder.resolve("backup"), WAIT));
+        wrong.awaitMountsActive(WAIT);
+        assertThat(wrong.status().ready()).isFalse();
+        requests.forEach(request -> assertThatThrownBy(request::join).hasMessageContaining("Use another node"));
+
+        for (int id : cluster.others(3)) {
+            cluster.await(() ->
+                    cluster.node(id).health().safeToRestart().toString().matches("no.*peer 3 is out of service.*"));
+        }
+        cluster.await(() -> wrong.health().safeToRestart().ok());
+        assertRefused(VoterChange.create().remove(2), "no majority of the new voters [1, 3] would serve");
+        cluster.node(1).admin().change(VoterChange.create().remove(3), WAIT).get();
+        assertRefused(VoterChange.create().add(3), "no such peer can become a voter");
+    }
+
+    private void assertRefused(VoterChange change, String reason) {
+        assertThatThrownBy(cluster.node(1).admin().change(change, WAIT)::join).hasMessageContaining(reason);
     }
 
     @Test

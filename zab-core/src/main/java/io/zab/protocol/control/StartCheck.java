@@ -1,0 +1,156 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.protocol.PeerStatus;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a new process's state compared at once, and decides whether it may serve (rule C6). Nodes that start together use
+ * each other's records. Times are in nanoseconds on the clock {@link #waited}. Not thread-safe.
+ */
+final class StartCheck {
+    static final long WAIT_MAX = Duration.ofSeconds(30).toNanos();
+
+    /** How long to wait for the nodes that the decision does not need. */
+    private static final long GRACE = Duration.ofMillis(150).toNanos();
+
+    private final PeerId self;
+    private final Function<PeerId, @Nullable Standing> standings;
+    private final Set<PeerId> replied = new TreeSet<>();
+
+    /** For how long this process has been up to date. Without a leader, it cannot compare. */
+    private long waited;
+
+    private long tickedAt;
+    private boolean wasUpToDate;
+    private boolean contradicted;
+
+    /** The first {@link CheckRecord.Prepare} since the last comparison, until this node has used it. */
+    private @Nullable Zxid prepare;
+
+    private long preparedAt;
+    private long lastStepAt = -Control.REPEAT_NANOS;
+
+    /** Whether this node has proposed a step, and has applied none since. */
+    private boolean proposing;
+
+    StartCheck(PeerId self, Function<PeerId, @Nullable Standing> standings) {
+        this.self = self;
+        this.standings = standings;
+    }
+
+    void tick(boolean upToDate, long now) {
+        waited += upToDate && wasUpToDate ? now - tickedAt : 0;
+        wasUpToDate = upToDate;
+        tickedAt = now;
+    }
+
+    void onPrepare(Zxid position) {
+        if (prepare == null) {
+            prepare = position;
+            preparedAt = waited;
+        }
+        onStep();
+    }
+
+    void onComparison() {
+        prepare = null;
+        onStep();
+    }
+
+    private void onStep() {
+        proposing = false;
+        lastStepAt = waited;
+    }
+
+    /** Returns the next standing. The comparison is null unless this process takes part in it. */
+    Standing decide(Standing standing, @Nullable Comparison current, PeerStatus status) {
+        if (status.members().voters().stream().allMatch(self::equals)) {
+            return Standing.SERVING;
+        }
+        if (current != null) {
+            Verdict own = current.verdict(self);
+            boolean complete = awaited(status).stream().allMatch(current::hasHashed);
+            if (own.endsSuspension() || (complete && !own.isContradicted())) {
+                return Standing.SERVING;
+            }
+            contradicted |= own.isContradicted();
+            if (complete && current.confirming) {
+                return Standing.DISPUTED;
+            }
+        }
+        if (waited < WAIT_MAX) {
+            return standing;
+        }
+        return contradicted ? Standing.DISPUTED : Standing.SERVING;
+    }
+
+    /** Returns this node and the connected voters. One that still replays or runs an older version may never reply. */
+    private Set<PeerId> awaited(PeerStatus status) {
+        Set<PeerId> nodes = new TreeSet<>();
+        status.peers().stream()
+                .filter(PeerStatus.Other::connected)
+                .map(PeerStatus.Other::peer)
+                .filter(voter -> waited < ReplicaControl.SILENCE_NANOS
+                        || replied.contains(voter)
+                        || standings.apply(voter) == Standing.SERVING)
+                .forEach(nodes::add);
+        nodes.add(self);
+        return nodes;
+    }
+
+    /** Returns the record to propose now, if any. Each may be lost. */
+    @Nullable
+    CheckRecord poll(@Nullable Comparison current, PeerStatus status, Function<Zxid, Map<PeerId, Boolean>> repliesTo) {
+        // Retries slow down, because a node that has been busy for long is likely to stay busy.
+        long retry = Math.min(waited / 4, Control.REPEAT_NANOS);
+        long pause = Control.REPEAT_NANOS;
+        if (prepare != null) {
+            Map<PeerId, Boolean> busy = repliesTo.apply(prepare);
+            replied.addAll(busy.keySet());
+            Set<PeerId> idle = new TreeSet<>(busy.keySet());
+            idle.removeIf(node -> busy.getOrDefault(node, true));
+            if (areEnough(idle, status)) {
+                CheckRecord compare = new CheckRecord.Compare(prepare, contradicted, false);
+                prepare = null;
+                return propose(compare);
+            }
+            pause = busy.containsValue(true) && !canDecide(idle, status) ? retry : pause;
+        } else if (current != null) {
+            boolean ended = current.verdict(self) == Verdict.OUTVOTED
+                    || awaited(status).stream().allMatch(current::hasReported);
+            pause = ended ? retry : ReplicaControl.SILENCE_NANOS;
+        }
+        return waited - lastStepAt >= (proposing ? Control.REPEAT_NANOS : pause)
+                ? propose(new CheckRecord.Prepare())
+                : null;
+    }
+
+    private CheckRecord propose(CheckRecord step) {
+        proposing = true;
+        lastStepAt = waited;
+        return step;
+    }
+
+    private boolean areEnough(Set<PeerId> idle, PeerStatus status) {
+        return waited - preparedAt >= GRACE
+                ? canDecide(idle, status)
+                : idle.containsAll(awaited(status))
+                        && idle.containsAll(status.members().observers());
+    }
+
+    private boolean canDecide(Set<PeerId> idle, PeerStatus status) {
+        Set<PeerId> voters = status.members().voters();
+        long deciding = idle.stream()
+                .filter(voters::contains)
+                .filter(voter -> voter.equals(self) ? !contradicted : standings.apply(voter) != Standing.SUSPENDED)
+                .count();
+        return idle.containsAll(awaited(status)) || (idle.contains(self) && 2 * deciding > voters.size());
+    }
+}

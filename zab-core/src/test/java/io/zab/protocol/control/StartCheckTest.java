@@ -1,0 +1,113 @@
+package io.zab.protocol.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Rule C6. In the model, each record takes 200 ms. */
+class StartCheckTest {
+    private final ModelCluster cluster = new ModelCluster(1);
+
+    @BeforeEach
+    void startVoters() {
+        cluster.faulty = false;
+        restart(1, 2, 3);
+        run(3);
+    }
+
+    private void restart(int... ids) {
+        IntStream.of(ids).forEach(id -> cluster.restart(PeerId.of(id), 1, cluster.voters));
+    }
+
+    private void restartWrong(int id) {
+        cluster.directory(PeerId.of(id)).corrupt = true;
+        restart(id);
+    }
+
+    private void run(int seconds) {
+        IntStream.range(0, seconds).forEach(second -> cluster.runOneSecond());
+    }
+
+    private ModelReplica replica(int id) {
+        return cluster.running.get(PeerId.of(id)).replica;
+    }
+
+    private void assertAfter(int seconds, int id, Standing expected) {
+        run(seconds);
+        assertThat(replica(id).control.standing()).as("node %d", id).isEqualTo(expected);
+    }
+
+    @Test
+    void missingVoterDelaysNoCorrectNode() {
+        cluster.stop(PeerId.of(1));
+        restart(3);
+        assertAfter(2, 3, Standing.SERVING);
+    }
+
+    @Test
+    void busyVoterDelaysNoCorrectNode() {
+        replica(1).busy = true;
+        restart(3);
+        assertAfter(2, 3, Standing.SERVING);
+    }
+
+    @Test
+    void nodesThatStartTogetherServeEvenIfTheyDiffer() {
+        cluster.stop(PeerId.of(1));
+        restart(2);
+        restartWrong(3);
+        assertAfter(2, 2, Standing.SERVING);
+        assertAfter(0, 3, Standing.SERVING);
+    }
+
+    @Test
+    void wrongNodeIsDisputedUntilAMajorityDecides() {
+        cluster.stop(PeerId.of(1));
+        restartWrong(3);
+        assertAfter(40, 3, Standing.DISPUTED);
+        restart(1);
+        assertAfter(15, 3, Standing.SUSPENDED);
+    }
+
+    @Test
+    void correctNodeIsDisputedOnlyUntilAMajorityDecides() {
+        cluster.stop(PeerId.of(1));
+        cluster.directory(PeerId.of(2)).corrupt = true;
+        restart(3);
+        assertAfter(5, 3, Standing.DISPUTED);
+        restart(1);
+        assertAfter(2, 3, Standing.SERVING);
+        assertAfter(5, 2, Standing.SUSPENDED);
+    }
+
+    @Test
+    void suspendedNodeDoesNotConfirmTheSecondNodeOfAWrongRelease() {
+        restartWrong(3);
+        assertAfter(3, 3, Standing.SUSPENDED);
+        restartWrong(2);
+        assertAfter(5, 2, Standing.DISPUTED);
+        assertAfter(0, 1, Standing.SERVING);
+    }
+
+    @Test
+    void waitForBusyVotersEndsAndTheComparisonFollows() {
+        replica(1).busy = true;
+        replica(2).busy = true;
+        restartWrong(3);
+        assertAfter(29, 3, Standing.UNCHECKED);
+        assertAfter(2, 3, Standing.SERVING);
+        replica(1).busy = false;
+        replica(2).busy = false;
+        assertAfter(10, 3, Standing.SUSPENDED);
+    }
+
+    @Test
+    void contradictedNodeDoesNotServeWhenItsWaitEnds() {
+        replica(1).busy = true;
+        restartWrong(3);
+        assertAfter(32, 3, Standing.DISPUTED);
+    }
+}
