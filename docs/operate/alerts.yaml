@@ -62,3 +62,12 @@ groups:
         expr: max by(zab_cluster) (zab_replicas_differences) > 0
       - alert: ZabDeadLetters
         expr: max by(zab_cluster, name, queue) (zab_queue_depth{state="dead"}) > 0
+      - alert: ZabQueueBacklog
+        expr: max by(zab_cluster, queue) (zab_queue_oldest_age) > 900
+        for: 5m
+      - alert: ZabJobFailing
+        expr: max by(zab_cluster, name) (zab_jobs_last_failed) == 1
+        for: 15m
+      - alert: ZabJobWithoutRunner
+        expr: max by(zab_cluster, name) (zab_jobs_runners) == 0
+        for: 15m

@@ -1020,7 +1020,7 @@ components:
       in: path
       required: true
       description: >
-        One of instances, jobs, queues, backlogs, holds, settings, usage, messages, dead and history. The last three
+        One of instances, jobs, queues, backlogs, holds, settings, usage, namespaces, messages, dead and history. The last three
         need a name.
       schema: {type: string}
     If-Match:

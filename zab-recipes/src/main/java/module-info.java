@@ -25,6 +25,7 @@ module io.zab.recipes {
             io.zab.embedded,
             io.zab.spring;
     exports io.zab.recipes.internal.console to
+            io.zab.micrometer,
             io.zab.embedded,
             io.zab.spring;
     exports io.zab.recipes.internal.queue to

@@ -51,6 +51,11 @@ final class Meters {
         return random ? "observer" : id.toString();
     }
 
+    /** Returns an empty group, whose meters are removed separately. */
+    Meters group() {
+        return new Meters(registry, common);
+    }
+
     /** Returns an empty group with one more tag. Its meters are removed separately. */
     Meters group(String tag, String value) {
         return new Meters(registry, common.and(tag, value));

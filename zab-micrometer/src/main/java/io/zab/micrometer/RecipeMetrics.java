@@ -7,9 +7,12 @@ import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.console.Backlog;
+import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +76,11 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final List<Meters> bindings = new ArrayList<>();
     private volatile @Nullable Reading latest;
 
+    private final DiscoveredNames foundQueues = new DiscoveredNames(this::bindFoundQueue);
+    private final DiscoveredNames foundJobs = new DiscoveredNames(this::bindFoundJob);
+    private volatile Set<String> foundQueueNames = Set.of();
+    private volatile Map<String, Long> oldestOffers = Map.of();
+
     /** Creates a binder that publishes only the sums over all names. */
     public RecipeMetrics(ZabNode node, Coordination recipes) {
         this(node, recipes, Set.of());
@@ -119,6 +129,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /** Publishes {@code zab.jobs.last.success} for one more job. Its other values stay in the sums. Idempotent. */
     public synchronized void publishLastSuccess(String job) {
         if (!names.contains(job) && addedJobs.add(job)) {
+            foundJobs.remove(job);
             bindings.forEach(meters -> bindLastSuccess(meters, job));
         }
     }
@@ -131,9 +142,55 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         if (queues.size() < Overview.ENTRIES_MAX
                 && !fullName.equals(OTHER)
                 && queues.putIfAbsent(fullName, OTHER) == null) {
+            foundQueues.remove(fullName);
             latest = null;
             bindings.forEach(meters -> bindDepths(meters, OTHER, fullName));
         }
+    }
+
+    /**
+     * Gives up to {@link Overview#ENTRIES_MAX} of the cluster's queues and as many jobs their own time series, so that alerts
+     * work while no service runs. The given names come first, then the longest queues and the first jobs by name. Call it on a
+     * node before each scrape, as the server does. Sums by the tag {@code name} do not change.
+     */
+    public synchronized void discoverNames() {
+        List<Backlog> backlogs = Backlog.of(recipes);
+        Stream<String> longest = backlogs.stream()
+                .sorted(Comparator.comparingLong(Backlog::messages).reversed())
+                .map(Backlog::queue);
+        // A queue ceases to exist when it is empty. It keeps its series until another one needs the place.
+        foundQueues.update(
+                Stream.of(queues.keySet().stream(), longest, foundQueueNames.stream())
+                        .flatMap(each -> each),
+                bindings);
+        foundQueueNames = foundQueues.names();
+        oldestOffers = backlogs.stream()
+                .filter(each -> each.oldest() != 0 && foundQueueNames.contains(each.queue()))
+                .collect(Collectors.toMap(Backlog::queue, Backlog::oldest));
+        foundJobs.update(
+                Stream.concat(recipes.overview(names).jobs().stream(), recipes.overview().jobs().stream())
+                        .map(JobStatus::name),
+                bindings);
+        latest = null;
+    }
+
+    private void bindFoundQueue(Meters meters, String queue) {
+        if (!queues.containsKey(queue)) {
+            bindDepths(meters, OTHER, queue);
+        }
+        meters.gauge(
+                "zab.queue.oldest.age",
+                "Seconds since the oldest ready message was offered",
+                () -> Math.max(0, System.currentTimeMillis() - oldestOffers.getOrDefault(queue, Long.MAX_VALUE)) / 1e3,
+                "queue",
+                queue);
+    }
+
+    private void bindFoundJob(Meters meters, String job) {
+        if (!names.contains(job) && !addedJobs.contains(job)) {
+            bindLastSuccess(meters, job);
+        }
+        JobGauges.bindAlerts(meters, job, () -> recipes.jobControl(job).localStatus());
     }
 
     private void bindLastSuccess(Meters meters, String job) {
@@ -181,9 +238,10 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
             PeerId self = node.status().id();
             Overview overview = recipes.overview(names);
-            Overview depths = queues.keySet().equals(names)
-                    ? overview
-                    : recipes.inNamespace("").overview(queues.keySet());
+            Set<String> listed = new HashSet<>(queues.keySet());
+            listed.addAll(foundQueueNames);
+            Overview depths =
+                    listed.equals(names) ? overview : recipes.inNamespace("").overview(listed);
             reading = new Reading(
                     System.nanoTime(), read(overview, self), read(depths, self), new JobGauges(overview, self));
             latest = reading;
@@ -222,5 +280,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     public synchronized void close() {
         bindings.forEach(Meters::remove);
         bindings.clear();
+        foundQueues.names().forEach(foundQueues::remove);
+        foundJobs.names().forEach(foundJobs::remove);
     }
 }

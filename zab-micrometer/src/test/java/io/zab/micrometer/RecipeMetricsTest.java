@@ -138,4 +138,34 @@ class RecipeMetricsTest {
             assertThat(registry.get("zab.recipes.memory.limit").gauge().value()).isEqualTo((double) Limits.TOTAL_BYTES);
         }
     }
+
+    @Test
+    void discoveryNamesTheLongestQueuesUpToABound() throws Exception {
+        try (TestCluster<Coordination> cluster = start(3);
+                RecipeMetrics metrics = new RecipeMetrics(cluster.node(1), cluster.get(1))) {
+            metrics.bindTo(registry);
+            IntStream.range(0, 110)
+                    .mapToObj(
+                            i -> cluster.get(1).queue("q" + i, Codec.strings()).offer("a"))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            metrics.discoverNames();
+            cluster.get(1).queue("z", Codec.strings()).offer("a").get();
+            cluster.get(1).queue("z", Codec.strings()).offer("b").get();
+            metrics.discoverNames();
+
+            assertThat(registry.get("zab.queue.depth")
+                            .tags("queue", "z", "state", "ready")
+                            .gauge()
+                            .value())
+                    .isEqualTo(2);
+            assertThat(registry.get("zab.queue.depth")
+                            .tags("queue", "(other)", "state", "ready")
+                            .gauge()
+                            .value())
+                    .isEqualTo(11);
+            assertThat(registry.get("zab.queue.oldest.age").gauges()).hasSize(100);
+        }
+        assertThat(registry.getMeters()).isEmpty();
+    }
 }

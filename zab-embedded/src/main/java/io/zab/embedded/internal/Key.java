@@ -69,7 +69,7 @@ public enum Key {
     RELEASE_ON_DISCONNECT("recipes.release-on-disconnect", "releaseOnDisconnect", "--fast-release", ZAB, SPRING, NODE),
     QUEUES("queues", "", "", SPRING),
     TEMPLATE_BUFFER_MAX("template.buffer-max", "", "", SPRING),
-    RECIPE_NAMES("metrics.recipe-names", "", "", SPRING),
+    RECIPE_NAMES("metrics.recipe-names", "", "", SPRING, NODE),
     OWNERSHIP_LOG("ownership-log", "", "--ownership-log", NODE),
 
     HTTP_ADDRESS("http.address", "", "--http", NODE, ZOOKEEPER),

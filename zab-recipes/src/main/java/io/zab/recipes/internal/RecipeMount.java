@@ -18,6 +18,7 @@ import io.zab.recipes.internal.client.LocalProcess;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.console.InstanceReporter;
+import io.zab.recipes.internal.console.LargestUser;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -80,6 +81,8 @@ public final class RecipeMount extends RecipeThreads
         this.engine = new Engine(this);
         this.client = engine.client();
         identify(client);
+        LargestUser largest = new LargestUser(client);
+        client.setExplainer(refusal -> largest.explain(refusal, options.namespace()));
     }
 
     @Override

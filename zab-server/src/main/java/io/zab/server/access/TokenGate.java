@@ -53,6 +53,7 @@ final class TokenGate implements Gate {
                 null,
                 new Token(
                         Tokens.fingerprint(bearer.group(1)),
+                        rights.contains(Right.READ),
                         rights.contains(Right.WRITE),
                         rights.contains(Right.ADMIN)));
     }

@@ -9,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeStatus;
 import io.zab.ZabNode;
+import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.Need;
@@ -25,9 +26,11 @@ public final class MetricsRoute implements RouteTable {
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final CompletableFuture<PrometheusMeterRegistry> registry;
+    private final List<MeterBinder> further;
 
     /** Binds the meters in the background, because loading Micrometer would delay the node's first response. */
     public MetricsRoute(ZabNode node, HttpServer server, MeterBinder... further) {
+        this.further = List.of(further);
         registry = CompletableFuture.supplyAsync(() -> bind(node, server, further), task -> {
             Thread thread = new Thread(task, "metrics-start");
             thread.setDaemon(true);
@@ -80,7 +83,13 @@ public final class MetricsRoute implements RouteTable {
     }
 
     private CompletableFuture<Response> scrape() {
-        return registry.thenApply(
-                meters -> Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8)));
+        return registry.thenApply(meters -> {
+            for (MeterBinder binder : further) {
+                if (binder instanceof RecipeMetrics recipes) {
+                    recipes.discoverNames();
+                }
+            }
+            return Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8));
+        });
     }
 }

@@ -2,9 +2,11 @@ package io.zab.server.cli;
 
 import io.zab.recipes.Limits;
 import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -17,6 +19,7 @@ final class ConfigCommand extends CommandGroup {
     static CommandLine create(Terminal terminal) {
         return new CommandLine(new ConfigCommand())
                 .addSubcommand(new Put(terminal))
+                .addSubcommand(new Rejections(terminal))
                 .addSubcommand(new Get(terminal))
                 .addSubcommand(new Delete(terminal))
                 .addSubcommand(new ListAll(terminal))
@@ -87,6 +90,9 @@ final class ConfigCommand extends CommandGroup {
         @Override
         protected int run() throws Exception {
             Answer answer = change("PUT", path("keys") + condition(), value(value, Limits.VALUE_BYTES));
+            if (answer.json().get("warning") instanceof String warning) {
+                terminal.err().println("Warning: " + Terminal.escape(warning));
+            }
             hintAtNamespaces("settings", "key", name);
             return print(answer, answer.json().get("revision"));
         }
@@ -226,6 +232,33 @@ final class ConfigCommand extends CommandGroup {
                     terminal.out().println("put\t" + row(entry, "revision", "key", "value"));
                 }
             }
+        }
+    }
+
+    @CommandLine.Command(
+            name = "rejections",
+            description = "List the instances that cannot read a key's value: node, application, host and error.")
+    private static final class Rejections extends OnKey {
+        Rejections(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Map<?, ?> newest = get("/console/history?max=1&name=" + encoded("key", name)).objects("entries").stream()
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new CommandFailed(ExitStatus.FAILED, "There is no key " + Terminal.escape(name)));
+            if (!(newest.get("rejections") instanceof List<?> rejections)) {
+                throw new CommandFailed(ExitStatus.FAILED, "This node runs an older version. Ask an upgraded one");
+            }
+            return printAll(
+                    rejections.stream().<Map<?, ?>>map(each -> (Map<?, ?>) each).toList(),
+                    "rejections",
+                    "node",
+                    "application",
+                    "host",
+                    "error");
         }
     }
 }

@@ -10,6 +10,7 @@ import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.Overview;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.http.Routes;
 import io.zab.server.kv.KvCommand;
@@ -28,9 +29,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,6 +128,7 @@ class NodeCommand extends ServingCommand {
                     Duration.ofDays(1).toMillis());
         }
         api.read(values);
+        List<String> meteredNames = meteredNames(values);
         ownershipLog = values.path(Key.OWNERSHIP_LOG).orElse(null);
         NettyTransport.Builder network = NettyTransport.builder();
         NodeSettings settings = new NodeSettings(
@@ -152,7 +156,7 @@ class NodeCommand extends ServingCommand {
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
                     !settings.isStandalone() && values.flag(Key.DYNAMIC_MEMBERSHIP, true),
-                    registry -> new RecipeMetrics(node, zab).bindTo(registry),
+                    new RecipeMetrics(node, zab, meteredNames),
                     routes);
             String warning = api.warning(address, "read and change all data");
             if (warning != null) {
@@ -201,5 +205,17 @@ class NodeCommand extends ServingCommand {
                     ExitStatus.FAILED,
                     "Cannot write to " + e.getMessage() + ". Choose another file with --ownership-log");
         }
+    }
+
+    private static List<String> meteredNames(Values values) {
+        List<String> names = Stream.of(values.text(Key.RECIPE_NAMES).orElse("").split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        if (names.size() > Overview.ENTRIES_MAX || names.contains(RecipeMetrics.OTHER)) {
+            values.report(Key.RECIPE_NAMES + " is invalid. List at most " + Overview.ENTRIES_MAX + " names, without "
+                    + RecipeMetrics.OTHER);
+        }
+        return names;
     }
 }

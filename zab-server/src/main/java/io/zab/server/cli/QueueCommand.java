@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.console.Listings;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;
@@ -11,6 +12,8 @@ import io.zab.server.recipes.RecipeRoutes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -28,6 +31,9 @@ final class QueueCommand extends CommandGroup {
                 .addSubcommand(new Extend(terminal))
                 .addSubcommand(new ListAll(terminal))
                 .addSubcommand(new Stats(terminal))
+                .addSubcommand(new Peek(terminal))
+                .addSubcommand(new Show(terminal))
+                .addSubcommand(new PurgeCommand.OfQueue(terminal))
                 .addSubcommand(new Dead(terminal))
                 .addSubcommand(new Redrive(terminal))
                 .addSubcommand(new Discard(terminal))
@@ -320,12 +326,28 @@ final class QueueCommand extends CommandGroup {
         @CommandLine.Mixin
         private final FilterOption filter = new FilterOption();
 
+        @CommandLine.Option(
+                names = "--backlog",
+                description = "Put the longest queue first, and add when its oldest ready message was offered.")
+        private boolean backlog;
+
         ListAll(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected int run() throws Exception {
+            if (backlog) {
+                return printAll(
+                        readAll("/console/backlogs" + filter.query(), "entries"),
+                        "queues",
+                        "queue",
+                        "ready",
+                        "delayed",
+                        "leased",
+                        "dead",
+                        "oldest");
+            }
             List<Map<?, ?>> queues = readAll("/console/queues" + filter.query(), "entries");
             return printAll(queues, "queues", "queue", "ready", "delayed", "leased", "dead");
         }
@@ -405,6 +427,52 @@ final class QueueCommand extends CommandGroup {
         protected int run() throws Exception {
             confirmation.ask("Delete dead letter " + id + " of queue " + name + " for good?");
             return send("DELETE");
+        }
+    }
+
+    @CommandLine.Command(
+            name = "peek",
+            description =
+                    "List the oldest messages without taking them: id, state, time of the offer, attempts and value.")
+    private static final class Peek extends OnQueue {
+        @CommandLine.Option(names = "--max", paramLabel = "N", description = "Up to 1000. Default: ${DEFAULT-VALUE}")
+        private int max = 20;
+
+        Peek(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = get("/console/messages?name=" + encoded("queue name", name) + "&max="
+                    + inRange("--max", max, 1, Listings.PAGE_MAX));
+            hintAtNamespaces("queues", "queue", name);
+            return printRows(answer, "entries", "id", "state", "offered", "attempts", "value");
+        }
+    }
+
+    @CommandLine.Command(name = "show", description = "Print one message, and when and where it died.")
+    private static final class Show extends OnQueue {
+        @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The message's id.")
+        private long id;
+
+        Show(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = get("/console/messages?name=" + encoded("queue name", name) + "&id=" + id);
+            Map<?, ?> message = answer.objects("entries").stream()
+                    .findFirst()
+                    .orElseThrow(() -> new CommandFailed(ExitStatus.FAILED, "The queue has no message " + id));
+            StringJoiner lines = new StringJoiner(System.lineSeparator());
+            Stream.of("state", "offered", "attempts", "value", "died", "cause")
+                    .forEach(field -> lines.add(field + "\t" + row(message, field)));
+            if (message.get("frames") instanceof List<?> frames) {
+                frames.forEach(frame -> lines.add("at\t" + Terminal.escape(frame)));
+            }
+            return print(answer, lines);
         }
     }
 }

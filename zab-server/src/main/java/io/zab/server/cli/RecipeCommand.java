@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
 import io.zab.recipes.internal.console.Listings;
+import io.zab.recipes.internal.console.ScheduleText;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.json.Json;
 import io.zab.server.kv.Keys;
@@ -189,7 +190,10 @@ abstract class RecipeCommand extends ClientCommand {
     /** Formats some members of an object as one line, separated by tabs. */
     static String row(Map<?, ?> object, String... columns) {
         return Arrays.stream(columns)
-                .map(column -> Terminal.escape(object.get(column)))
+                .map(column -> column.equals("schedule")
+                        ? ScheduleText.of(String.valueOf(object.get(column)))
+                        : object.get(column))
+                .map(Terminal::escape)
                 .collect(Collectors.joining("\t"));
     }
 }

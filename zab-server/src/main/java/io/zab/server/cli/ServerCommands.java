@@ -23,6 +23,7 @@ public final class ServerCommands implements CommandSet {
                                 "repair")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")),
+                new Section("Inspect and clean up", List.of("instances", "usage", "purge")),
                 new Section("Replace ZooKeeper", List.of("zookeeper")),
                 new Section("Set up a shell", List.of("completion")));
     }
@@ -40,6 +41,9 @@ public final class ServerCommands implements CommandSet {
             case "members" -> new MembersCommand(terminal);
             case "transfer" -> new TransferCommand(terminal);
             case "lock" -> new LockCommand(terminal);
+            case "instances" -> new InstancesCommand(terminal);
+            case "usage" -> new UsageCommand(terminal);
+            case "purge" -> new PurgeCommand.OfKind(terminal);
             case "holds" -> HoldsCommand.create(terminal);
             case "job" -> JobCommand.create(terminal);
             case "queue" -> QueueCommand.create(terminal);

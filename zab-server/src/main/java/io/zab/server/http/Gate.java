@@ -24,7 +24,7 @@ public interface Gate {
     }
 
     /** @param fingerprint identifies the token in logs */
-    record Token(String fingerprint, boolean writes, boolean administers) {}
+    record Token(String fingerprint, boolean reads, boolean writes, boolean administers) {}
 
     /** Checks a request that has no body yet against the served routes, without blocking. */
     Decision check(Request request, List<Route> table);

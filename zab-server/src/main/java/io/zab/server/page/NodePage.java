@@ -24,6 +24,11 @@ public final class NodePage implements AutoCloseable {
     private final FailoverHistory failovers = new FailoverHistory();
     private final MetricsListener latencies = new MetricsListener() {
         @Override
+        public void onFsync(long nanos) {
+            traffic.recordFsync(nanos);
+        }
+
+        @Override
         public void onProposal(long submittedNanos, @Nullable Throwable failure) {
             if (failure == null) {
                 traffic.record(System.nanoTime() - submittedNanos);

@@ -2,6 +2,7 @@ package io.zab.server.page;
 
 import io.zab.PeerId;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.console.ScheduleText;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.work.Assignment;
@@ -83,7 +84,7 @@ public record Recipes(
         Optional<JobStatus.Run> last = job.lastRun();
         return new Job(
                 job.name(),
-                job.schedule(),
+                ScheduleText.of(job.schedule()),
                 job.isPaused(),
                 !job.nodes().isEmpty(),
                 job.currentRun().map(run -> run.node().value()).orElse(null),

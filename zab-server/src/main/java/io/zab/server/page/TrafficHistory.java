@@ -16,9 +16,11 @@ public final class TrafficHistory {
             long at,
             double perSecond,
             @Nullable Double medianMillis,
-            @Nullable Double p99Millis) {}
+            @Nullable Double p99Millis,
+            @Nullable Double fsyncMillis) {}
 
     private final Recorder micros = new Recorder(2);
+    private final Recorder fsyncMicros = new Recorder(2);
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable Histogram recycled;
     private long sampledAt = System.nanoTime();
@@ -27,6 +29,11 @@ public final class TrafficHistory {
     public void record(long nanos) {
         // The latency chart has a logarithmic scale, which cannot show zero.
         micros.recordValue(Math.max(1, nanos / 1_000));
+    }
+
+    /** Records an fsync of the log, which is the only part of another node's write that this one can time. */
+    void recordFsync(long nanos) {
+        fsyncMicros.recordValue(Math.max(1, nanos / 1_000));
     }
 
     /** Takes a sample whose throughput counts the recorded writes. */
@@ -53,8 +60,12 @@ public final class TrafficHistory {
         if (samples.size() == SAMPLES_MAX) {
             samples.removeFirst();
         }
-        samples.addLast(
-                new Sample(System.currentTimeMillis(), count / seconds, millis(interval, 50), millis(interval, 99)));
+        samples.addLast(new Sample(
+                System.currentTimeMillis(),
+                count / seconds,
+                millis(interval, 50),
+                millis(interval, 99),
+                millis(fsyncMicros.getIntervalHistogram(), 50)));
     }
 
     private static @Nullable Double millis(Histogram interval, double percentile) {

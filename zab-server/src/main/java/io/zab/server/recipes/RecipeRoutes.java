@@ -6,7 +6,9 @@ import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.console.LargestUser;
 import io.zab.recipes.internal.console.RefusedException;
+import io.zab.server.http.Gate;
 import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -126,9 +128,9 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
             call.requireKnownParameters();
             CompletableFuture<Response> reply =
                     route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
-            return reply.exceptionally(thrown -> failure(thrown, write));
+            return reply.exceptionally(thrown -> failure(thrown, write, request.token()));
         } catch (RuntimeException e) {
-            return CompletableFuture.completedFuture(failure(e, write));
+            return CompletableFuture.completedFuture(failure(e, write, request.token()));
         }
     }
 
@@ -147,16 +149,20 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
         });
     }
 
-    private static Response failure(Throwable thrown, boolean write) {
+    private static Response failure(Throwable thrown, boolean write, Gate.@Nullable Token token) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof TimeoutException) {
             return error(504, "The cluster did not answer within the timeout", write ? "unknown" : null);
         }
         int status = notAppliedStatus(cause);
+        String message = String.valueOf(cause.getMessage());
         return status == 0
                 ? Response.failure(cause, write)
-                : error(status, String.valueOf(cause.getMessage()), write ? "not_applied" : null);
+                : error(
+                        status,
+                        token == null || token.reads() ? message : LargestUser.omit(message),
+                        write ? "not_applied" : null);
     }
 
     /** Returns the HTTP status for a rejection by the recipes, or 0 to leave the mapping to {@link Response}. */

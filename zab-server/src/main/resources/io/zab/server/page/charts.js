@@ -83,7 +83,8 @@ function createCharts() {
         {range: (_, min, max) => [0, Math.max(10, max * 1.15)]},
         {values: (_, ticks) => ticks.map(tick => tick.toLocaleString('en', {notation: 'compact'}))}),
     latency: createChart('latency',
-        [{stroke: colour('--follower')}, {stroke: colour('--warning')}],
+        // A line alone would not show a second with writes between two without.
+        ['--follower', '--warning', '--muted'].map(each => ({stroke: colour(each), points: {show: true, size: 3, fill: colour(each)}})),
         {distr: 3, range: decades},
         {
           splits: (_, index, min, max) => ticksBetween(min, max),
@@ -99,12 +100,11 @@ function showReadings(index) {
   const unit = state.self === null ? 'writes/s' : 'commits/s';
   update(byId('throughput-now'), sample ?? null, () =>
       sample ? [element('b', '', count(sample.perSecond)), ` ${unit}`] : ['Nothing measured yet']);
+  const latencies = ['median', 'p99', 'fsync'].filter(key => sample?.[`${key}Millis`]);
   update(byId('latency-now'), sample ?? null, () => !sample ? ['Nothing measured yet']
-      : sample.medianMillis === null ? ['No writes in this second']
-      : [
-        element('span', 'key median', 'median ', element('b', '', duration(sample.medianMillis))), ' ',
-        element('span', 'key p99', 'p99 ', element('b', '', duration(sample.p99Millis))),
-      ]);
+      : latencies.length === 0 ? ['No writes in this second']
+      : latencies.flatMap(key =>
+        [element('span', `key ${key}`, `${key} `, element('b', '', duration(sample[`${key}Millis`]))), ' ']));
 }
 
 export function showCharts(next) {
@@ -116,14 +116,14 @@ export function showCharts(next) {
       : 'Log records that this node saw committed, from all nodes.');
   setText(byId('latency-hint'), demo
       ? 'From a client\'s request until a quorum has fsynced the write, including retries.'
-      : 'Commit latency of the writes that were sent to this node.');
+      : 'Commit latency of the writes that were sent to this node, and its median fsync for the writes of all nodes.');
   const key = JSON.stringify([state.samples.at(-1), state.events.at(-1)]);
   if (key !== drawn) {
     drawn = key;
     const column = field => state.samples.map(sample => sample[field]);
     const times = column('at').map(at => at / 1000);
     charts.throughput.setData([times, column('perSecond')]);
-    charts.latency.setData([times, column('medianMillis'), column('p99Millis')]);
+    charts.latency.setData([times, column('medianMillis'), column('p99Millis'), column('fsyncMillis')]);
     showReadings(charts.throughput.cursor.idx);
   }
 }

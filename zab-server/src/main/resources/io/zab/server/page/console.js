@@ -54,8 +54,14 @@ function report(tone, ...text) {
 async function send(action, parameters, body) {
   report('');
   try {
-    await request('POST', action, parameters, ACTION_MILLIS, body);
-    report('GOOD', `Done: ${action} `, name(parameters.name));
+    const answer = await request('POST', action, parameters, ACTION_MILLIS, body);
+    if (answer.warning) {
+      report('WARNING', 'Saved ', name(parameters.name), `. ${answer.warning}.`);
+    } else if ('count' in answer) {
+      report('GOOD', `Done: deleted ${count(answer.count)}`);
+    } else {
+      report('GOOD', `Done: ${action} `, name(parameters.name));
+    }
   } catch (failure) {
     // Its dialog may have been closed meanwhile.
     report('BAD', failure.message);
@@ -123,7 +129,7 @@ function showPage(page) {
 
 async function refresh(mine) {
   const parameters = {name: target, filter: byId('filter').value, after: cursors.at(-1)};
-  const page = await read(list, parameters).catch(failure => ({failure}));
+  const page = await read(views[list].source ?? list, parameters).catch(failure => ({failure}));
   if (mine !== generation) {
     return;
   }

@@ -4,17 +4,31 @@ import {count, element, name, plural} from './dom.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
 const STALE = 412;
+const KINDS = ['counters', 'settings', 'messages', 'offer-keys', 'latches', 'work-items'];
 
 const small = (...text) => element('small', '', ...text);
 const words = constant => constant.toLowerCase().replaceAll('_', ' ');
 const paragraph = (...text) => element('p', '', ...text);
 const preview = row => element('code', '', name(row.value), row.truncated ? '…' : '');
 const application = row => row.application ? small(name(row.application)) : '';
-const size = row => small(plural(row.bytes, 'byte'), row.binary ? ', binary' : '');
+const size = row => small(memory(row.bytes), row.binary ? ', binary' : '');
 const time = iso => iso ? Object.assign(element('time'), {dateTime: iso, title: new Date(iso).toString()}) : '–';
 
 const link = (list, target, text) =>
   Object.assign(element('a', '', text), {href: `#${list}?${encodeURIComponent(target)}`});
+
+function memory(bytes) {
+  const [unit, length] = [['GiB', 2 ** 30], ['MiB', 2 ** 20], ['KiB', 2 ** 10]].find(([, each]) => bytes >= each) ?? [];
+  return unit ? `${(bytes / length).toFixed(1)} ${unit}` : plural(bytes, 'byte');
+}
+
+/** Shortens a stack frame to its method, file and line. */
+const method = frame => frame.replace(/^[^(]*\./, '');
+
+const instance = row => [name(row.application || `node ${row.node}`), ...row.host ? [' on ', name(row.host)] : []];
+
+const rejections = row => row.rejections.length === 0 ? [] : [badge('rejected', 'BAD'),
+  ...row.rejections.map(each => small(...instance(each), ' keeps its last good value: ', name(each.error)))];
 
 function badge(text, tone) {
   const created = element('span', 'badge', text);
@@ -59,6 +73,28 @@ export function createViews({read, send, control}) {
     showDialog([name(target), ` · ${id}`], [element('pre', '', row.value), size(row)]);
   });
 
+  async function previewPurge(kind, selection) {
+    const found = await read(`purge/${kind}`, selection);
+    const title = [`Delete the ${kind} ${selection.prefix ? 'under' : 'of'} `, name(selection.prefix ?? selection.name), '?'];
+    showDialog(title, [
+      paragraph(`This deletes ${count(found.count)} of them, with ${memory(found.bytes)}. It cannot be undone.`),
+      kind === 'messages' ? paragraph('That includes delayed messages and dead letters.') : '',
+      found.inUse > 0 ? paragraph(`It keeps what is in use: ${count(found.inUse)}.`) : '',
+      selection.prefix ? element('div', '', 'The first names:', ...found.examples.map(each => small(name(each)))) : '',
+    ], found.count === 0 ? {} : {
+      verb: 'Delete', destroys: true, action: () => send(`purge/${kind}`, {...selection, seen: found.seenString}),
+    });
+  }
+
+  const purge = (kind, selection) => control('Purge', 'purge', () => previewPurge(kind, selection), true);
+
+  function askForPrefix(prefix) {
+    const kind = element('select', '', ...KINDS.map(each => element('option', '', each)));
+    const field = Object.assign(element('input'), {value: prefix});
+    showDialog(['Purge by prefix'], [element('label', '', 'Kind', kind), element('label', '', 'Prefix', field)],
+        {verb: 'Preview', action: () => previewPurge(kind.value, {prefix: field.value})});
+  }
+
   function edit({key, value, revisionString: seen}) {
     const keyField = Object.assign(element('input'), {value: key});
     const valueField = Object.assign(element('textarea'), {value, rows: 8, spellcheck: false});
@@ -74,11 +110,40 @@ export function createViews({read, send, control}) {
   }
 
   return {
+    instances: {
+      title: 'Instances', filter: 'application or host', id: row => row.node,
+      headings: ['Instance', 'Host', 'Version of zab', 'State', 'Holds'],
+      cells: row => [
+        [element('b', '', name(row.application ?? 'unnamed')),
+          small(`node ${row.node}`, row.namespace ? `, namespace ${row.namespace}` : '')],
+        name(row.host ?? '–'),
+        name(row.version ?? '–'),
+        [badge(row.state, row.state === 'connected' ? 'GOOD' : 'WARNING'), row.since ? small('joined ', time(row.since)) : ''],
+        [count(row.held), ...row.holds.map(each => small(name(each)))],
+      ],
+      actions: () => [],
+    },
+    usage: {
+      title: 'Memory ', filter: 'kind or name', id: row => `${row.kind} ${row.name}`,
+      headings: ['Name', 'Kind', 'Entries', 'Size'],
+      cells: row => [element('b', '', name(row.name), row.prefix ? '*' : ''), row.kind, count(row.count), memory(row.bytes)],
+      actions: row => [
+        row.prefix && link('usage', row.name, 'Names'),
+        row.deletable && purge(row.kind, row.prefix ? {prefix: row.name} : {name: row.name}),
+      ],
+      tools: prefix => [link('namespaces', '', 'By namespace'), control('Purge by prefix', 'purge', () => askForPrefix(prefix))],
+    },
+    namespaces: {
+      title: 'Memory by namespace', tab: 'usage', filter: 'namespace', id: row => row.namespace,
+      headings: ['Namespace', 'Size'],
+      cells: row => [row.namespace ? element('b', '', row.namespace) : 'No namespace', memory(row.bytes)],
+      actions: row => [link('usage', row.namespace && `${row.namespace}:`, 'Names')],
+    },
     jobs: {
       title: 'Jobs', filter: 'name or error', id: job => job.job,
       headings: ['Job', 'State', 'Last run', 'Next run'],
       cells: job => [
-        [element('b', '', name(job.job)), small(name(job.schedule)), application(job)],
+        [element('b', '', name(job.job)), small(name(job.scheduleText)), application(job)],
         jobState(job),
         job.outcome
           ? [badge(words(job.outcome), TONES[job.outcome]), ' ', time(job.last), small(name(job.failure ?? ''))] : '–',
@@ -94,21 +159,39 @@ export function createViews({read, send, control}) {
       ],
     },
     queues: {
-      title: 'Queues', filter: 'name', id: row => row.queue,
-      headings: ['Queue', 'Ready', 'Delayed', 'Leased', 'Dead'],
+      title: 'Queues', source: 'backlogs', filter: 'name', id: row => row.queue,
+      headings: ['Queue', 'Ready', 'Oldest ready', 'Delayed', 'Leased', 'Dead'],
       cells: row => [
-        [element('b', '', name(row.queue)), size(row)], count(row.ready), count(row.delayed), count(row.leased),
+        [element('b', '', name(row.queue)), size(row)], count(row.ready), time(row.oldest),
+        count(row.delayed), count(row.leased),
         row.dead > 0 ? badge(count(row.dead), 'BAD') : '0',
       ],
-      actions: row => [row.dead > 0 && link('dead', row.queue, 'Dead letters')],
+      actions: row => [
+        row.dead > 0 && link('dead', row.queue, 'Dead letters'),
+        link('messages', row.queue, 'Messages'),
+        purge('messages', {name: row.queue}),
+      ],
+    },
+    messages: {
+      title: 'Messages of ', tab: 'queues', filter: 'state', id: row => row.idString,
+      headings: ['Message', 'State', 'Offered', 'Payload'],
+      cells: row => [
+        [element('b', '', row.idString), small(plural(row.attempts, 'attempt'), row.priority ? `, priority ${row.priority}` : '')],
+        badge(row.state, row.state === 'leased' ? 'ACTIVE' : ''),
+        time(row.offered),
+        [preview(row), size(row)],
+      ],
+      actions: (row, queue) => [viewer('messages', queue, row.idString)],
     },
     dead: {
       title: 'Dead letters of ', tab: 'queues', filter: 'cause', id: row => row.idString,
-      headings: ['Message', 'Cause', 'Payload'],
+      headings: ['Message', 'Died', 'Cause', 'Payload'],
       cells: row => [
         [element('b', '', row.idString),
           small(plural(row.attempts, 'attempt'), row.crashes ? `, ${row.crashes} crashed` : '')],
-        name(row.cause || '–'),
+        time(row.died),
+        [name(row.cause || '–'),
+          ...row.frames.map(frame => Object.assign(small('at ', name(method(frame))), {title: frame}))],
         [preview(row), size(row)],
       ],
       actions: ({idString: seen}, queue) => [
@@ -130,7 +213,8 @@ export function createViews({read, send, control}) {
       headings: ['Name', 'Holder', 'Acquired', 'Waiting'],
       cells: row => [
         [element('b', '', name(row.name)), small(words(row.kind))],
-        [`node ${row.node} `, row.revoked ? badge('releasing', 'WARNING') : '', application(row),
+        [`node ${row.node} `, row.revoked ? badge('releasing', 'WARNING') : '',
+          small(name([row.application, row.host].filter(Boolean).join(' on '))),
           small(`token ${row.tokenString}`)],
         time(row.since),
         count(row.waiters),
@@ -144,7 +228,7 @@ export function createViews({read, send, control}) {
       headings: ['Key', 'Value', 'Changed'],
       cells: row => [
         [element('b', '', name(row.key)), small(row.ephemeral ? 'ephemeral' : '')],
-        [preview(row), size(row)],
+        [preview(row), size(row), ...rejections(row)],
         [time(row.time), small(`node ${row.author}`)],
       ],
       actions: row => [
@@ -159,7 +243,7 @@ export function createViews({read, send, control}) {
       headings: ['Revision', 'Value', 'Written'],
       cells: row => [
         [row.revisionString, ' ', row.revisionString === row.currentString ? badge('current', 'GOOD') : ''],
-        [preview(row), size(row)],
+        [preview(row), size(row), ...rejections(row)],
         [time(row.time), small(`node ${row.author}`)],
       ],
       actions: ({key, revisionString: to, currentString: seen, ephemeral}) => [

@@ -59,7 +59,8 @@ class TokenGateTest {
             POST /queues/take /queues/a/ack/b /queues/a/nack/b /queues/a/extend/b /queues/a/dead/1 | write
             POST /queues/a/take | all
             GET /live/console.js /live/views.js /live/dialog.js | open
-            GET /console/jobs | read
+            GET /console/jobs /console/purge/counters | read
+            POST /console/purge/counters | admin
             POST /console/trigger /console/pause /console/resume /console/remove | write
             POST /console/redrive /console/discard /console/set /console/rollback | write
             POST /console/end /console/release | admin

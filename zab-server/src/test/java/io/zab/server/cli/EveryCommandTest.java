@@ -117,6 +117,15 @@ class EveryCommandTest {
         recipe("queue ack mail " + recipe("queue take mail --no-ack --wait 30000"));
         recipe("queue stats mail");
         recipe("queue list");
+        String waiting = recipe("queue offer backlog hello");
+        recipe("queue peek backlog");
+        recipe("queue show backlog " + waiting);
+        recipe("queue purge backlog --yes");
+        recipe("config put purged 1");
+        recipe("config rejections purged");
+        recipe("purge settings purged --yes");
+        recipe("usage");
+        recipe("instances");
     }
 
     private void useDeadLetters() throws Exception {

@@ -44,6 +44,7 @@ class HowToCommandsTest {
                 servers.followPage("operate/scale-out.md");
                 servers.followPage("operate/troubleshoot.md");
                 servers.followPage("operate/console.md");
+                servers.followPage("operate/clear-a-backlog.md");
                 servers.systemctl(4, "stop");
             }
             servers.followPage("operate/recover.md");

@@ -61,7 +61,7 @@ class AdminGuardTest {
         Request request = request("/admin", false, Map.of("Host", "node.example", "Via", "1.1 proxy"));
 
         assertThat(AdminGuard.check(request)).isNotNull();
-        assertThat(AdminGuard.check(request.withToken(new Gate.Token("0", false, true))))
+        assertThat(AdminGuard.check(request.withToken(new Gate.Token("0", true, false, true))))
                 .isNull();
     }
 

@@ -37,7 +37,7 @@ class BrowserGuardTest {
         Request request = new Request("PUT", "/kv/a", Map.of(), null, headers::get, new byte[0], Duration.ZERO, client);
 
         assertThat(BrowserGuard.check(request, Need.WRITE) == null).isEqualTo(admitted);
-        assertThat(BrowserGuard.check(request.withToken(new Gate.Token("0", true, false)), Need.WRITE))
+        assertThat(BrowserGuard.check(request.withToken(new Gate.Token("0", true, true, false)), Need.WRITE))
                 .isNull();
     }
 }

@@ -45,7 +45,8 @@ class ServerBoundsTest {
         server.serve(
                 StoreRoutes.of(node, store),
                 (request, table) -> new Gate.Decision(
-                        null, request.header("Authorization") == null ? null : new Gate.Token("member", true, false)));
+                        null,
+                        request.header("Authorization") == null ? null : new Gate.Token("member", true, true, false)));
         node.propose(new KvCommand.Put("large", new byte[MIB], new Condition.Always()).encode())
                 .join();
     }

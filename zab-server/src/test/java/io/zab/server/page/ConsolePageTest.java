@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
+import io.zab.recipes.config.TextCodecs;
+import io.zab.recipes.internal.client.LocalProcess;
 import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.http.HttpServer;
@@ -20,7 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +65,9 @@ class ConsolePageTest {
             handleDeadLetters();
             releaseLock();
             changeSetting();
+            findBacklog();
+            purgeCounters();
+            mistypeSetting();
             assertThat(browser.problems()).allMatch(problem -> problem.matches(".*status of (401|412).*"));
         }
     }
@@ -92,7 +101,7 @@ class ConsolePageTest {
         press(1, "pause");
         press(2, "trigger");
         press(3, "trigger");
-        browser.awaitText("#console", "paused", "succeeded", "running");
+        browser.awaitText("#console", "paused", "succeeded", "running", "every 30 days");
         browser.screenshot("console-jobs");
         press(3, "end");
         confirm();
@@ -172,5 +181,68 @@ class ConsolePageTest {
         confirm();
         browser.awaitText("#console tr", "current", "first");
         browser.screenshot("console-history");
+    }
+
+    private void findBacklog() throws Exception {
+        var mails =
+                zab.queue("shop:mails", Codec.strings(), QueueOptions.defaults().maxAttempts(1));
+        mails.consume(1, delivery -> Objects.requireNonNull(System.getProperty(delivery.value())));
+        mails.offer("welcome ada").get();
+        zab.lock(MARKUP).acquireBlocking();
+        browser.click("a[href='#instances?']");
+        browser.awaitText("#console tr", LocalProcess.host(), LocalProcess.VERSION, "connected", "lock " + MARKUP);
+        browser.screenshot("console-instances");
+        browser.click("a[href='#queues?']");
+        browser.awaitText("#console tr", "orders", "ago");
+        browser.screenshot("console-queues");
+        browser.click("a[href='#dead?shop%3Amails']");
+        browser.awaitText("#console tr", "NullPointerException", "ConsolePageTest.java", "ago");
+        browser.screenshot("console-frames");
+        browser.click("a[href='#queues?']");
+        browser.click("a[href^='#messages']");
+        browser.awaitText("#console tr", "ready", "order", "ago");
+        browser.screenshot("console-messages");
+    }
+
+    private void purgeCounters() throws Exception {
+        IntStream.range(0, 300)
+                .mapToObj(i -> zab.counter("shop:visits/" + i).addAndGet(1))
+                .toList()
+                .forEach(CompletableFuture::join);
+        browser.click("a[href='#usage?']");
+        browser.awaitText("#console tr", "shop:visits/*", "counters", "300");
+        browser.screenshot("console-memory");
+        browser.click("#console-tools button");
+        browser.click("dialog input");
+        browser.press("shop:visits/2");
+        browser.click("dialog .confirm");
+        browser.awaitText("dialog", "deletes 111", "shop:visits/200");
+        browser.screenshot("console-purge");
+        confirm();
+        press(1, "purge");
+        browser.awaitText("dialog", "deletes 9,999");
+        confirm();
+        browser.awaitText("#console-result", "deleted 9,999");
+        assertThat(zab.counter("shop:visits/2").get().get()).isZero();
+        assertThat(zab.counter("shop:visits/1").get().get()).isOne();
+        browser.click("a[href='#namespaces?']");
+        browser.awaitText("#console", "No namespace", "shop");
+    }
+
+    private void mistypeSetting() throws Exception {
+        zab.config().put("limit", "1".getBytes(UTF_8)).get();
+        zab.config().setting("limit", TextCodecs.integers(), 0).onChange(limit -> {});
+        browser.click("a[href='#settings?']");
+        press(1, "set");
+        browser.click("textarea");
+        browser.press(",000");
+        confirm();
+        browser.awaitText("#console-result", "was a whole number");
+        browser.awaitText("#console tr", "1,000", "rejected", LocalProcess.host());
+        browser.screenshot("console-rejected");
+        browser.resize(1100, 800);
+        browser.click("a[href='#cluster']");
+        browser.awaitText("#latency-hint", "fsync");
+        browser.screenshot("console-latency");
     }
 }

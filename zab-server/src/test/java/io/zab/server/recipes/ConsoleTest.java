@@ -173,4 +173,20 @@ class ConsoleTest {
             assertThat(reply.headers()).containsValue("DENY");
         }
     }
+
+    @Test
+    void purgeNeedsAPreviewAndAConfirmation() throws Exception {
+        RawClient.await("mount version 4", () -> zab.mount().activeVersion() >= 4);
+        zab.counter("visits/1").addAndGet(1).get();
+
+        assertThat(post("purge/counters?prefix=visits", "")).isEqualTo(400);
+        assertThat(post("purge/counters?prefix=&seen=1", "")).isEqualTo(400);
+        assertThat(post("purge/locks?prefix=visits&seen=1", "")).isEqualTo(400);
+        command(2, "purge counters --prefix visits/");
+        assertThat(command(0, "purge counters visits/ --yes").strip()).isEqualTo("0");
+        assertThat(command(0, "purge counters --prefix visits/ --dry-run --yes"))
+                .contains("visits/1");
+        assertThat(command(0, "purge counters --prefix visits/ --yes").strip()).isEqualTo("1");
+        assertThat(command(0, "usage visits/")).isEmpty();
+    }
 }

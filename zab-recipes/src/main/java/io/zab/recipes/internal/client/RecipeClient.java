@@ -26,6 +26,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ public final class RecipeClient {
     private volatile @Nullable String closedBecause;
     private volatile Application application = Application.UNNAMED;
     private volatile Origin origin = new Origin(true);
+    private volatile UnaryOperator<Refusal> explainer = UnaryOperator.identity();
     private int managedTasks;
 
     public RecipeClient(ReplicatedState state, RecipeHost host) {
@@ -85,6 +87,11 @@ public final class RecipeClient {
     /** To be called before the first session. */
     public void setOrigin(Origin origin) {
         this.origin = origin;
+    }
+
+    /** Sets what adds details to the refusal of an operation. It runs when the future completes. */
+    public void setExplainer(UnaryOperator<Refusal> explainer) {
+        this.explainer = explainer;
     }
 
     public synchronized void start(RecipeHost.Settings started) {
@@ -263,7 +270,7 @@ public final class RecipeClient {
             if (failure != null) {
                 future.completeExceptionally(failure);
             } else if (result instanceof Refusal refusal) {
-                future.completeExceptionally(refusal.toException());
+                future.completeExceptionally(explainer.apply(refusal).toException());
             } else {
                 future.complete(mapping.apply(Objects.requireNonNull(result)));
             }

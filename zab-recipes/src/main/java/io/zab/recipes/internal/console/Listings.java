@@ -78,6 +78,7 @@ public final class Listings {
             case "queues" -> afterRead(() -> queues(false));
             case "backlogs" -> afterRead(() -> queues(true));
             case "usage" -> afterRead(() -> usage(query.name));
+            case "namespaces" -> afterRead(this::namespaces);
             case "instances" -> afterRead(() -> InstanceList.read(engine));
             case "holds" -> afterRead(this::holds);
             case "dead", "messages" -> {
@@ -97,7 +98,7 @@ public final class Listings {
                         RefusedException.NOT_FOUND,
                         "There is no list " + Checks.quote(list)
                                 + ". Use jobs, instances, queues, backlogs, messages, dead, holds, settings, history"
-                                + " or usage");
+                                + ", usage or namespaces");
         };
         return rows.thenApplyAsync(found -> select(found.get(), query), threads);
     }
@@ -204,6 +205,14 @@ public final class Listings {
     /** Returns a cursor that is no longer than a name may be. */
     private static String descending(long size, String name) {
         return sortable(Long.MAX_VALUE - size) + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Stream<Row> namespaces() {
+        return client.callLocked(() -> Map.copyOf(client.state().usage().all())).entrySet().stream()
+                .map(used -> new Row(
+                        descending(used.getValue(), used.getKey()),
+                        used.getKey(),
+                        () -> object("namespace", used.getKey(), "bytes", used.getValue())));
     }
 
     private Stream<Row> usage(String prefix) {

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.queue.MessageTables;
 import io.zab.recipes.internal.state.Deletions;
 import io.zab.recipes.internal.state.Inventory;
+import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
@@ -108,5 +109,20 @@ class PurgeTest {
         assertThat(purge("counters", "", "shop:visits/")).isEqualTo(1_100);
         assertThat(cluster.logSize() - records).isEqualTo(2);
         assertThat(cluster.await(zab.counter("shop:version").get())).isEqualTo(1);
+    }
+
+    @Test
+    void refusalNamesTheLargestUserThatItsCallerMaySee() {
+        cluster.await(zab.config().put("shopping:secret", new byte[9_000]));
+        cluster.await(zab.counter("shop:visits").addAndGet(1));
+        LargestUser largest = new LargestUser(zab.client());
+        Refusal full = new Refusal(Refusal.Cause.MEMORY, "full");
+
+        assertThat(largest.explain(full, "").message()).contains("shopping:secret", "settings");
+        assertThat(largest.explain(full, "shop").message())
+                .contains("shop:visits", "counters")
+                .doesNotContain("secret");
+        assertThat(largest.explain(full, "empty")).isEqualTo(full);
+        assertThat(LargestUser.omit(largest.explain(full, "").message())).isEqualTo("full");
     }
 }
