@@ -265,7 +265,9 @@ public sealed interface Message {
      * READINDEX-R, leader to follower: the reads may run once {@code point} is applied. The leader replies only after a
      * quorum has answered a heartbeat sent after it noted {@code point}.
      *
-     * @param id the last request that this reply answers
+     * <p>A follower sends it before a {@link HeartbeatAck} to report that it has committed {@code point} early (rule E3).
+     *
+     * @param id the last request that this reply answers, or the heartbeat's sequence number
      */
     record ReadIndexReply(long session, long epoch, long id, Zxid point) implements Urgent, InSession {}
 }

@@ -52,6 +52,12 @@ final class FollowerProgress {
     /** The last zxid of this leader's history that the follower has acknowledged as durable. */
     Zxid match = Zxid.NONE;
 
+    /** The last zxid that the leader has acknowledged to the follower, which may commit up to it first (rule E1). */
+    Zxid earlyCommitMax = Zxid.NONE;
+
+    /** The last early commit that the follower has reported (rule E3). */
+    Zxid earlyCommit = Zxid.NONE;
+
     /** When the follower's snapshot transfer began or last advanced. */
     long snapshotProgressAt;
 

@@ -30,6 +30,9 @@ final class Followers {
     /** For each peer, the last directory whose history was rejected. */
     private final TreeMap<PeerId, StorageId> rejectedDirectories = new TreeMap<>();
 
+    /** The highest {@link FollowerProgress#earlyCommitMax} of any ended session. */
+    private Zxid formerEarlyCommitMax = Zxid.NONE;
+
     Followers(PeerContext context) {
         this.context = context;
         own = new FollowerProgress(
@@ -145,6 +148,7 @@ final class Followers {
         FollowerProgress session = peer.equals(context.self) ? null : byPeer.remove(peer);
         if (session != null) {
             session.end();
+            formerEarlyCommitMax = Zxid.max(formerEarlyCommitMax, session.earlyCommitMax);
             if (!session.dialOnly) {
                 former.put(peer, session);
             }
@@ -257,6 +261,19 @@ final class Followers {
             }
         }
         return context.membership().heldByQuorum(held);
+    }
+
+    /**
+     * Bounds what followers had committed early when that heartbeat was sent, as far as it exceeds the leader's present
+     * commit point (rule E3). A follower that has not answered may have committed all that it was allowed to.
+     */
+    Zxid earlyCommitBound(long heartbeat) {
+        Zxid bound = formerEarlyCommitMax;
+        for (FollowerProgress session : byPeer.values()) {
+            bound = Zxid.max(
+                    bound, session.heartbeatAnswered >= heartbeat ? session.earlyCommit : session.earlyCommitMax);
+        }
+        return bound;
     }
 
     /** The voting members heard from within {@code nanos}, including this peer if it is one. */

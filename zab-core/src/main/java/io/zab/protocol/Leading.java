@@ -169,6 +169,10 @@ final class Leading extends PeerRole {
         if (broadcast != null && session.upToDate && message instanceof Message.ReadIndex request) {
             return broadcast.onReadIndex(session, request);
         }
+        if (session.upToDate && message instanceof Message.ReadIndexReply report) {
+            session.earlyCommit = report.point();
+            return Transition.STAY;
+        }
         boolean tooEarly = message instanceof Message.Forward || message instanceof Message.ReadIndex;
         return drop(session.peer, message, tooEarly ? Dropped.NOT_IN_THIS_PHASE : Dropped.NOT_IN_THIS_ROLE);
     }

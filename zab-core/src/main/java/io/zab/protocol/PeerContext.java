@@ -227,6 +227,14 @@ final class PeerContext {
         }
     }
 
+    /** Acknowledges the part of the log that is durable already, without waiting for later writes. */
+    void acknowledgeDurable(PeerId to, long session, long epoch) {
+        Links.Link link = links.to(to);
+        if (link != null) {
+            gate.hold(0, to, link.number, new Message.Ack(session, epoch, history.durable()));
+        }
+    }
+
     private void release(PeerId to, long linkNumber, Message.OnceDurable message) {
         if (to.equals(self)) {
             toSelf.addLast(message);

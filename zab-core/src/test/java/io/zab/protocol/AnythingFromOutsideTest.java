@@ -170,6 +170,7 @@ class AnythingFromOutsideTest {
                             "Heartbeat",
                             "SnapshotChunk",
                             "HandOver",
+                            "Ack",
                             "ReadIndexReply"),
             "leading, no epoch yet", List.of("Notify", "LinkPing", "Forgotten", "FollowerInfo"),
             "leading, discovery",
@@ -217,7 +218,8 @@ class AnythingFromOutsideTest {
                             "HeartbeatAck",
                             "ChunkReceived",
                             "Forward",
-                            "ReadIndex"),
+                            "ReadIndex",
+                            "ReadIndexReply"),
             "stopped", List.of("LinkPing", "Forgotten"));
 
     @ParameterizedTest

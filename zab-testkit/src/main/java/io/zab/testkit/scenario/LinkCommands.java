@@ -1,5 +1,6 @@
 package io.zab.testkit.scenario;
 
+import io.zab.Role;
 import io.zab.message.Message;
 import io.zab.testkit.sim.Say;
 import java.util.ArrayDeque;
@@ -51,7 +52,10 @@ final class LinkCommands {
                 while (messages != null && !messages.isEmpty()) {
                     Message message = messages.remove();
                     world.deliver(to, from, message);
-                    if (isEnd(message, words.at(3))) {
+                    boolean leadersAck = message instanceof Message.Ack ack
+                            && ack.durable().epoch() == ack.epoch()
+                            && world.model().peer(from).role() == Role.LEADING;
+                    if (!leadersAck && isEnd(message, words.at(3))) {
                         return;
                     }
                     moved = true;
