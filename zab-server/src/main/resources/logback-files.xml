@@ -1,4 +1,4 @@
-<!-- Replaces logback.xml under "zkServer.sh start", which sets the variables. -->
+<!-- Replaces the default logging under "zkServer.sh start", which sets the variables. -->
 <configuration>
   <property name="LINE" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} %msg%n"/>
   <appender name="MAIN" class="ch.qos.logback.core.rolling.RollingFileAppender">

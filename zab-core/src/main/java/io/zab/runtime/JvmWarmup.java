@@ -23,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class JvmWarmup {
     private static final long ROUND_NANOS = 1_000_000;
     private static final int ROUNDS_MAX = 2_000;
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
 
     private final TreeMap<PeerId, Actor> actors = new TreeMap<>();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
@@ -53,6 +55,11 @@ final class JvmWarmup {
                     new Actor(new PeerSettings(
                             id, voters, 0, boot, like.payloadBytesMax(), like.timings(), like.limits())));
         }
+    }
+
+    /** Runs the warm-up, unless another node of this process has. Returns false if it ran and failed. */
+    static boolean runOnce(PeerSettings like) {
+        return STARTED.getAndSet(true) || run(like);
     }
 
     /** Returns whether both leaders were established. A failure only makes the first real leadership slower. */

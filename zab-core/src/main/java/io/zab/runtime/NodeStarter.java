@@ -184,7 +184,7 @@ public final class NodeStarter {
         }
         config.memory().report(log, Runtime.getRuntime().maxMemory());
         boolean mayLead = config.addresses().containsKey(config.self());
-        if (mayLead && !JvmWarmup.run(config.peerSettings(boot))) {
+        if (mayLead && config.addresses().size() > 1 && !JvmWarmup.runOnce(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
         ObserverIdCheck id = new ObserverIdCheck(config.idIsRandom(), stop);

@@ -10,7 +10,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(run(new Terminal(System.out, System.err), args));
+        io.zab.server.Main.runAndExit(terminal -> run(terminal, args));
     }
 
     /** Runs one command and returns its exit status. */

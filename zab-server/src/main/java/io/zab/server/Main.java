@@ -1,15 +1,28 @@
 package io.zab.server;
 
 import io.zab.server.cli.ServerCommands;
+import io.zab.server.client.NodeClient;
 import io.zab.server.program.Program;
 import io.zab.server.program.Terminal;
+import java.util.function.ToIntFunction;
 
 /** The entry point of {@code zab-server.jar}. */
 public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(run(new Terminal(System.out, System.err), args));
+        runAndExit(terminal -> run(terminal, args));
+    }
+
+    /** Runs a command as the only work of this process, and exits with its status. */
+    public static void runAndExit(ToIntFunction<Terminal> command) {
+        // Otherwise Jetty starts the MBean server to find this number, and Netty loads Flight Recorder.
+        System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        int status = command.applyAsInt(new Terminal(System.out, System.err));
+        // A shutdown hook would be too early: after a signal, a command still needs its client to release a lock.
+        NodeClient.stopAll();
+        System.exit(status);
     }
 
     /** Runs one command and returns its exit status. */

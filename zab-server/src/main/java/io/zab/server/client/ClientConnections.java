@@ -4,6 +4,8 @@ import io.zab.server.http.HttpServer;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpProxy;
@@ -31,6 +33,8 @@ final class ClientConnections {
     private static final int CONNECTIONS_PER_NODE_MAX = 2_048;
     private static final int THREADS_MAX = 16;
 
+    private static final List<HttpClient> STARTED = new CopyOnWriteArrayList<>();
+
     private final HttpClient http;
 
     /** Starts the shared pool at its first use. */
@@ -45,6 +49,17 @@ final class ClientConnections {
 
     private ClientConnections(String scheme, SslContextFactory.Client tls) {
         this.http = start(scheme, tls);
+        STARTED.add(http);
+    }
+
+    static void stopAll() {
+        for (HttpClient client : STARTED) {
+            try {
+                client.stop();
+            } catch (Exception e) {
+                // The process is about to end, with the status of its command.
+            }
+        }
     }
 
     static ClientConnections plain() {
@@ -67,6 +82,7 @@ final class ClientConnections {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
         threads.setName("kv-client");
         threads.setDaemon(true);
+        threads.setStopTimeout(0); // A hung name lookup must not delay the exit.
         HttpClient http = new HttpClient();
         http.setExecutor(threads);
         http.setScheduler(new ScheduledExecutorScheduler("kv-client-timer", true));

@@ -46,6 +46,11 @@ public final class NodeClient {
         this.trust = trust;
     }
 
+    /** Stops all clients of this process for good. The JVM's exit would wait 300 ms for their selector threads. */
+    public static void stopAll() {
+        ClientConnections.stopAll();
+    }
+
     public boolean hasToken() {
         return token != null;
     }

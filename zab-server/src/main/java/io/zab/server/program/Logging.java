@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sets the level of the {@code io.zab} loggers. By default {@code logback.xml} logs warnings to stderr. */
+/** Sets the level of the {@code io.zab} loggers. {@link DefaultLogging} sets up the rest. */
 final class Logging {
     private Logging() {}
 
