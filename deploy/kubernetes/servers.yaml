@@ -14,6 +14,7 @@ metadata:
   name: zab-server
 data:
   ZAB_JOIN_ONLY: "true"
+  ZAB_FOLLOW_PEERS: "true"
   ZAB_DATA_DIR: /data/zab
   ZAB_BACKUP_DIR: /backups/zab
   ZAB_TRANSPORT_BIND_HOST: 0.0.0.0

@@ -117,6 +117,19 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: '#/components/schemas/Transfer'}}}
         default: {$ref: '#/components/responses/Failure'}
+  /upgrade/finish:
+    post:
+      operationId: finishUpgrade
+      summary: Activate the versions and limits that an upgrade holds back.
+      tags: [cluster]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {type: object, properties: {summary: {type: string}}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /replicas/compare:
     post:
       operationId: compareReplicas
@@ -1243,6 +1256,7 @@ components:
         quarantine: {type: [string, 'null']}
         failure: {type: [string, 'null']}
         incomplete: {type: [string, 'null']}
+        pendingUpgrade: {type: array, items: {type: string}}
         peers: {type: array, items: {type: object}}
         roleChanges: {type: array, items: {type: object}}
         failoverSteps: {type: array, items: {type: object}}

@@ -79,6 +79,29 @@ public interface ClusterAdmin {
     CompletableFuture<Members> change(VoterChange change, Duration deadline);
 
     /**
+     * Describes each permanent step that a connected voter's release asks for and that has not happened yet: a new mount, a
+     * higher version of one, or a higher payload limit. Each text says what its step waits for. The result is stale on a
+     * node that is not ready.
+     */
+    default List<String> pendingUpgrade() {
+        return List.of();
+    }
+
+    /**
+     * Takes the {@linkplain #pendingUpgrade pending steps}, including those that are {@linkplain ZabNodeBuilder#holdUpgrades
+     * held back}. Call it on any node. <b>Afterwards the earlier release no longer starts.</b>
+     *
+     * <p>Every voter must be running with the new release, and no connected observer may have a lower version. The request
+     * lapses two seconds after it has ended, so it never finishes a later upgrade.
+     *
+     * @return a future that completes once no step is pending. At the deadline it fails with an {@link
+     *     OutcomeUnknownException} that names the remaining steps and the nodes that they wait for. It is safe to repeat
+     */
+    default CompletableFuture<@Nullable Void> finishUpgrade(Duration deadline) {
+        throw new UnsupportedOperationException("finishUpgrade");
+    }
+
+    /**
      * Writes a backup of the replicated state, including all mounts. It works on any complete node, and covers every transaction
      * that was acknowledged before this call. The node keeps serving. {@link Backups} verifies and restores the file.
      *

@@ -50,6 +50,9 @@ final class NodeOptions {
     boolean joinOnly;
 
     @Nullable
+    Boolean holdUpgrades;
+
+    @Nullable
     String clusterId;
 
     @Nullable
@@ -193,6 +196,7 @@ final class NodeOptions {
                 specs,
                 level,
                 id == null,
+                holdUpgrades,
                 new NodeConfig.Identity(
                         joinOnly,
                         clusterId == null ? null : UUID.fromString(clusterId.strip()),

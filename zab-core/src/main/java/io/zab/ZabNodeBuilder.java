@@ -110,12 +110,27 @@ public final class ZabNodeBuilder {
      *
      * <p>The guards of {@link ClusterAdmin#change} apply, so a majority of the old voters must run until the change is
      * complete. If they refuse it, the {@linkplain NodeHealth#ready() readiness check} fails with the remedy. A list never
-     * undoes a voter change that was made after its last edit.
+     * undoes a voter change that was made after its last edit, and never shrinks three or more voters to half or fewer.
      *
      * @return this builder
      */
     public ZabNodeBuilder followPeers() {
         options.followPeers = true;
+        return this;
+    }
+
+    /**
+     * Sets whether new mounts, higher mount versions and a higher payload limit wait for {@link ClusterAdmin#finishUpgrade}.
+     * Until then you can undo even a complete rollout. Set it on every voter; it has no effect on an observer, or on what a
+     * new cluster starts with.
+     *
+     * <p>Without this call, only a cluster that has had observers holds anything back: the new versions of zab's own mounts,
+     * and a payload limit that leaves too little memory for those observers.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder holdUpgrades(boolean hold) {
+        options.holdUpgrades = hold;
         return this;
     }
 

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * session.
  */
 final class ObserverAdmission {
-    /** Dial-only nodes leave memory for this many listening ones, so that they cannot prevent a voter change. */
-    private static final int NEW_VOTERS_RESERVE = 2;
-
     private final PeerContext context;
     private final Followers followers;
 
@@ -46,7 +43,7 @@ final class ObserverAdmission {
         }
         // Voters are never refused, so those that are down keep their share.
         long followerCount = observers + context.membership().ids().size() - 1;
-        return followerCount + (link.listens ? 0 : NEW_VOTERS_RESERVE)
+        return followerCount + (link.listens ? 0 : PeerSettings.NEW_VOTERS_RESERVE)
                         < context.settings.limits().followersMax()
                 ? null
                 : "the leader serves " + observers

@@ -20,6 +20,7 @@ public final class PayloadLimit {
     private final PeerContext context;
     private int ownRequest;
     private int admitted;
+    private boolean held;
 
     PayloadLimit(PeerContext context) {
         this.context = context;
@@ -39,6 +40,11 @@ public final class PayloadLimit {
     /** Sets the request of this process. */
     public void request(int bytes) {
         ownRequest = bytes;
+    }
+
+    /** Sets whether a voter holds a rise back (rule C8). */
+    public void hold(boolean isHeld) {
+        held = isHeld;
     }
 
     /** Reports that this process may submit payloads of this size, even if its settings name a smaller one. */
@@ -119,6 +125,9 @@ public final class PayloadLimit {
             if (request <= context.payloadBytesMax()) {
                 return "voter " + voter + (request == UNKNOWN ? " is not connected" : " sets no higher limit");
             }
+        }
+        if (held) {
+            return "a voter holds the upgrade back";
         }
         if (context.soleVoterGuard.isRestored() && context.settings.voters().size() > 1) {
             // Another configuration would hide the restore from that guard, which watches the other listed peers.

@@ -38,6 +38,9 @@ public record PeerSettings(
     /** The most observers that a leader serves. */
     public static final int OBSERVERS_MAX = 128;
 
+    /** Dial-only nodes leave memory for this many listening ones, so that they cannot prevent a voter change. */
+    public static final int NEW_VOTERS_RESERVE = 2;
+
     /** Creates settings for level 1. */
     public PeerSettings(
             PeerId self,

@@ -124,7 +124,12 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
                 config.payload().requested(),
                 Nanos.of(config.transport()
                         .reconnectTime()
-                        .plus(config.timeouts().followerTimeout())));
+                        .plus(config.timeouts().followerTimeout())),
+                config.holdUpgrades(),
+                // A launcher's default request is no rollout that an operator could undo.
+                config.payload().requested() == config.payload().ownMax()
+                        ? config.memory().limits().followersMax()
+                        : Integer.MAX_VALUE);
     }
 
     /**
@@ -267,6 +272,11 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     @Override
     public void payloadRequested(PeerId from, long link, int bytes) {
         running().peer.payloadLimit().onRequest(from, link, bytes);
+    }
+
+    @Override
+    public void holdPayloadLimit(boolean held) {
+        running().peer.payloadLimit().hold(held);
     }
 
     @Override

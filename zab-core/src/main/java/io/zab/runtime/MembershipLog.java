@@ -4,6 +4,7 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.runtime.resize.EditPolicy;
 import io.zab.runtime.support.NodeLog;
 import io.zab.transport.Endpoint;
 import java.util.HashSet;
@@ -82,6 +83,10 @@ final class MembershipLog {
         expected.removeAll(onceVoters);
         Set<PeerId> wanted = new TreeSet<>(voters);
         wanted.addAll(expected);
+        if (config.identity().edits() == EditPolicy.FOLLOW && !listed.containsAll(voters)) {
+            return ". If you have just edited it, restart the other listed nodes with it too. Otherwise set it to "
+                    + wanted.stream().map(this::entry).collect(Collectors.joining(","));
+        }
         String advice = wanted.equals(listed)
                 ? ""
                 : ". Before the next start, set it to "

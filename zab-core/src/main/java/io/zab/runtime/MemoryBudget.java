@@ -58,7 +58,21 @@ public final class MemoryBudget {
     private final @Nullable Outstanding fixed;
     private final int scale;
 
+    /** The followers that the node's own settings allow, if the cluster has a higher payload limit; otherwise 0. */
+    private final int followersKept;
+
     private MemoryBudget(long budgetBytes, int payloadBytesMax, int peers, @Nullable Outstanding fixed, int scale) {
+        this(budgetBytes, payloadBytesMax, peers, fixed, scale, 0);
+    }
+
+    private MemoryBudget(
+            long budgetBytes,
+            int payloadBytesMax,
+            int peers,
+            @Nullable Outstanding fixed,
+            int scale,
+            int followersKept) {
+        this.followersKept = followersKept;
         this.budgetBytes = budgetBytes;
         this.payloadBytesMax = payloadBytesMax;
         this.peers = peers;
@@ -108,11 +122,19 @@ public final class MemoryBudget {
         return new MemoryBudget(budgetBytes, bytes, peers, fixed, scale);
     }
 
-    /** Returns limits for a higher payload limit. They shrink as far as is needed to leave the observers their part. */
+    /**
+     * Returns limits for a higher payload limit. They shrink as far as is needed to leave the observers their part. The node
+     * admits as many observers as before, because the limit never falls when a rollout is undone (rule C9).
+     */
     MemoryBudget refit(int bytes) {
         long share = Math.max(worstCaseBytes(), budgetBytes / VOTERS_SHARE);
         return new MemoryBudget(
-                budgetBytes, bytes, peers, fixed, Math.min(scale, fit(share, bytes, peers, fixed).scale));
+                budgetBytes,
+                bytes,
+                peers,
+                fixed,
+                Math.min(scale, fit(share, bytes, peers, fixed).scale),
+                followersMax());
     }
 
     /** Returns the limits for outstanding requests. They admit at least one payload of the maximum size. */
@@ -127,7 +149,7 @@ public final class MemoryBudget {
 
     /** Returns the protocol's limits. One that is smaller than a batch still lets one batch pass at a time. */
     PeerSettings.Limits limits() {
-        return limits(followersMax());
+        return limits(Math.max(followersKept, followersMax()));
     }
 
     private PeerSettings.Limits limits(int followersMax) {
@@ -216,6 +238,16 @@ public final class MemoryBudget {
 
     /** Logs a warning if the buffers can outgrow the budget or the heap, and the limits if they were reduced. */
     void report(NodeLog log, long heapBytes) {
+        if (followersKept > followersMax()) {
+            log.warn(
+                    "the cluster's payload limit of " + payloadBytesMax
+                            + " bytes is above this node's setting. If such payloads are"
+                            + " written while it leads more than " + followersMax()
+                            + " nodes, its buffers can exceed the memory budget."
+                            + " To prevent that, set payloadBytesMax(" + payloadBytesMax
+                            + ") and a larger memoryBudget(...)",
+                    null);
+        }
         if (!warnIfExceeded(log, heapBytes) && scale < SCALE_FULL) {
             log.info("the memory budget of " + budgetBytes / MIB + " MiB reduces the buffers to "
                     + 100 * scale / SCALE_FULL + "% of their full size");

@@ -126,6 +126,7 @@ final class MountGate {
         }
         for (ArrayDeque<PendingProposal> queue : held.values()) {
             if (checkDeadlines) {
+                queue.removeIf(proposal -> refuseIfHeldBack(proposal, effects));
                 int needed =
                         queue.stream().mapToInt(PendingProposal::since).max().orElse(1);
                 queue.removeIf(proposal -> expireIfLate(proposal, needed, effects, now));
@@ -138,6 +139,17 @@ final class MountGate {
             }
         }
         held.values().removeIf(ArrayDeque::isEmpty);
+    }
+
+    /** A hold may last for days, and a waiting proposal would delay those that the active version can apply. */
+    private boolean refuseIfHeldBack(PendingProposal proposal, NodeEffects effects) {
+        String hold = control.describeHold(proposal.mount());
+        if (hold == null || control.activeVersion(proposal.mount()) == 0 || isActive(proposal)) {
+            return false;
+        }
+        proposal.fail(() -> new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
+        effects.settle(proposal, EXPIRED);
+        return true;
     }
 
     private boolean expireIfLate(PendingProposal proposal, int neededByQueue, NodeEffects effects, long now) {

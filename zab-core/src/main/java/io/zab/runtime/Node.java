@@ -276,7 +276,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Nullable
     String peerListProblem() {
-        String problem = driver.control().listProblem();
+        String problem = driver.control().settingsProblem();
         return problem == null ? null : board.nameSettings(problem);
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeAdmin implements ClusterAdmin {
     private final StatusBoard board;
     private final VoterChanges changes;
+    private final UpgradeRequests upgrades;
     private final OnlineBackups backups;
     private final CheckRequests checks;
     private final RequestAdmission admission;
@@ -37,6 +38,7 @@ final class NodeAdmin implements ClusterAdmin {
     NodeAdmin(
             StatusBoard board,
             VoterChanges changes,
+            UpgradeRequests upgrades,
             OnlineBackups backups,
             CheckRequests checks,
             RequestAdmission admission,
@@ -49,6 +51,7 @@ final class NodeAdmin implements ClusterAdmin {
         this.admission = admission;
         this.board = board;
         this.changes = changes;
+        this.upgrades = upgrades;
     }
 
     @Override
@@ -91,6 +94,16 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<Members> change(VoterChange change, Duration deadline) {
         return changes.submit(Objects.requireNonNull(change, "change"), Objects.requireNonNull(deadline, "deadline"));
+    }
+
+    @Override
+    public List<String> pendingUpgrade() {
+        return upgrades.pending();
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> finishUpgrade(Duration deadline) {
+        return upgrades.finish(Objects.requireNonNull(deadline, "deadline"));
     }
 
     @Override

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param callbackExecutor the application's executor, or null to use a thread of the node
  * @param level the feature level, 1 or 2
  * @param idIsRandom whether {@code self} was chosen at random, so that the data directory's id takes precedence
+ * @param holdUpgrades null if the application has not chosen
  */
 public record NodeConfig(
         String cluster,
@@ -58,6 +59,7 @@ public record NodeConfig(
         List<MountSpec> mounts,
         int level,
         boolean idIsRandom,
+        @Nullable Boolean holdUpgrades,
         Identity identity) {
     static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
@@ -153,6 +155,7 @@ public record NodeConfig(
                 mounts,
                 level,
                 idIsRandom,
+                holdUpgrades,
                 identity);
     }
 

@@ -282,7 +282,9 @@ public final class NodeStarter {
         payloadLimit.configure(peer);
         driver.attach(peer, endpoint, logThread);
         board.publish(peer.status().starting(), System.nanoTime());
+        UpgradeRequests upgrades = new UpgradeRequests(driver.control(), mailbox, callbacks);
         Runnable closeOthers = () -> {
+            upgrades.close();
             permits.close();
             snapshots.close();
             backups.close();
@@ -311,7 +313,7 @@ public final class NodeStarter {
                 mounts,
                 mountEvents,
                 log.metrics(),
-                new NodeAdmin(board, changes, backups, checks, admission, config.addresses(), endpoint));
+                new NodeAdmin(board, changes, upgrades, backups, checks, admission, config.addresses(), endpoint));
         try {
             startMounts(node);
             mountEvents.start();

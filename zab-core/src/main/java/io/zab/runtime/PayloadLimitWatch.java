@@ -51,6 +51,7 @@ final class PayloadLimitWatch {
 
     /** Call this before the protocol thread starts. */
     void configure(Peer peer) {
+        peer.payloadLimit().hold(true);
         peer.payloadLimit().admitUpTo(config.payload().ownMax());
         peer.payloadLimit().request(config.payload().requested());
     }

@@ -47,6 +47,7 @@ public final class NodeConfigs {
                 List.of(),
                 1,
                 false,
+                /* holdUpgrades= */ null,
                 new NodeConfig.Identity(false, null, Duration.ZERO));
     }
 }

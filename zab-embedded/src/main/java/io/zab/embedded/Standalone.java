@@ -7,6 +7,7 @@ import io.zab.StartException;
 import io.zab.VoterMismatchException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Startup;
 import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
 import java.util.Collection;
@@ -30,7 +31,7 @@ public final class Standalone {
     private Standalone() {}
 
     /**
-     * Sets the id, the peers and the transport, starts the node, and waits until it is ready and its mounts are active.
+     * Sets the id, the peers and the transport, starts the node, and waits until it is ready and its mounts are active or held back.
      * Closing the node releases everything.
      *
      * @param builder has the mounts, and a data directory or, in a test, {@link io.zab.Storage#inMemory()}
@@ -40,7 +41,7 @@ public final class Standalone {
     public static ZabNode start(ZabNodeBuilder builder) {
         ZabNode node = open(builder);
         try {
-            node.awaitMountsActive(READY_TIMEOUT);
+            Startup.await(node, READY_TIMEOUT);
             LOG.info("zab runs standalone: it opens no port, and coordinates nothing with other processes");
             return node;
         } catch (TimeoutException e) {

@@ -3,8 +3,14 @@ package io.zab.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
 import io.zab.VoterChange;
 import io.zab.transport.netty.Tls;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -62,6 +68,37 @@ class GrowthTest {
             assertThat(zab.node().status().id().value()).isEqualTo(1);
             assertThat(zab.node().status().ready()).isTrue();
         }
+    }
+
+    @Test
+    void heldMountFailsNoStart() throws Exception {
+        Zab.standalone(directory.resolve("1")).close();
+        Properties properties = settings(1, freePeers().split(",")[0]);
+        properties.setProperty("zab.tls.enabled", "false");
+        properties.setProperty("zab.startup-timeout", "30s");
+        properties.setProperty("zab.hold-upgrades", "true");
+        var mount = Mount.of(1, "new", 1, Codec.longs(), new Echo());
+
+        try (Zab zab = Zab.start(properties, builder -> builder.mount(mount))) {
+            assertThat(mount.activeVersion()).isZero();
+            zab.node().admin().finishUpgrade(Duration.ofMinutes(1)).get();
+            assertThat(mount.activeVersion()).isEqualTo(1);
+        }
+    }
+
+    private static final class Echo implements TypedStateMachine<Long, Long> {
+        @Override
+        public Long apply(Long command, Transaction transaction) {
+            return command;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInputStream in) {}
     }
 
     private Properties settings(int id, String peers) {

@@ -11,7 +11,7 @@
  *   program   argument parsing, help, output and exit status
  *   client    the HTTP client that the commands use
  *   page      / and /live
- *   admin     /status, /health, /metrics, /members, /leader, /replicas and /backup
+ *   admin     /status, /health, /metrics, /members, /leader, /replicas, /upgrade and /backup
  *   recipes   /locks, /queues, /config, /work, /jobs, /holds and /console
  *   kv        the key-value state machine; /kv, /dump and /entries
  *   access    tokens, their rights, and the HTTPS keys

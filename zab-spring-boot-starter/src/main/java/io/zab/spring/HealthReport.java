@@ -41,6 +41,10 @@ record HealthReport(String status, Map<String, Object> details) {
         if (leader != null) {
             details.put("leader", leader.value());
         }
+        List<String> pending = node.admin().pendingUpgrade();
+        if (!pending.isEmpty()) {
+            details.put("pendingUpgrade", pending);
+        }
         String clusterId = node.admin().clusterId();
         if (clusterId != null) {
             details.put("clusterId", clusterId);

@@ -33,6 +33,8 @@ import org.springframework.util.unit.DataSize;
  * @param clusterId Id of the only cluster that this node may join, as the health details and the log show it.
  * @param bootstrapWait How long an empty node with dynamic membership waits for an existing cluster to connect before it
  *     creates one. The default is 2500ms.
+ * @param holdUpgrades Whether new mounts, mount versions and payload limits wait until an operator finishes the upgrade.
+ *     By default, only those wait that may lock observers out.
  * @param startupTimeout How long start-up waits for the node to become ready before it fails. With zero, start-up does
  *     not wait.
  * @param priority Election priority among nodes with equally recent logs. The default is 0.
@@ -64,6 +66,7 @@ record ZabProperties(
         @DefaultValue("false") boolean joinOnly,
         @Nullable String clusterId,
         @Nullable Duration bootstrapWait,
+        @Nullable Boolean holdUpgrades,
         @DefaultValue("0s") Duration startupTimeout,
         @Nullable Integer priority,
         @Nullable Duration proposeTimeout,

@@ -139,6 +139,9 @@ class EndpointsTest {
                     assertThat(endpoint.changeVoters(SecurityContext.NONE, null, List.of("7"), null, null)
                                     .getBody())
                             .containsEntry("notVoters", List.of(7));
+                    assertThat(endpoint.perform(SecurityContext.NONE, "finish-upgrade", null, null)
+                                    .getStatus())
+                            .isEqualTo(200);
                     assertThat(endpoint.perform(SecurityContext.NONE, "leader", 7, null)
                                     .getBody()
                                     .get("error"))

@@ -6,9 +6,14 @@ import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs both ways of activating a version: {@link MountActivation} by itself, and {@link VersionRequests} on request. */
 final class Activations {
@@ -22,9 +27,18 @@ final class Activations {
     /** The ids that have ever registered, in at most 8 KiB. Until {@link #reconnectedAtNanos}, an absent one may be a running observer. */
     private final BitSet registered = new BitSet();
 
+    /** Since when each linked peer has had the chance to register. */
+    private final Map<PeerId, Long> linkedAtNanos = new TreeMap<>();
+
+    /** Why a voter holds a version back, by mount id. */
+    private volatile Map<Integer, String> held = Collections.emptyMap();
+
+    private final long reconnectNanos;
     private final long reconnectedAtNanos;
     private long warnAtNanos;
-    private boolean allActive;
+
+    /** Whether each automatic version is active or held back. */
+    private boolean settled;
 
     Activations(ControlSettings settings, ControlEffects effects, long now) {
         this.self = settings.self();
@@ -34,10 +48,48 @@ final class Activations {
                 settings.mounts().stream()
                         .map(ControlSettings.Mounted::automatic)
                         .toList());
+        // Otherwise a new cluster would pass through version 1, and might hold the next one back.
+        settings.mounts().stream()
+                .filter(ControlSettings.Mounted::isZabs)
+                .forEach(mount -> automatic.startWith(mount.own()));
+        this.reconnectNanos = settings.reconnectNanos();
         this.requests = new VersionRequests(settings);
         this.reconnectedAtNanos = now + settings.reconnectNanos();
         this.warnAtNanos = now + WARN_AFTER_NANOS;
         publishPending();
+    }
+
+    void hold(Map<Integer, String> reasons) {
+        if (!reasons.equals(held)) {
+            held = reasons;
+            publishPending();
+        }
+    }
+
+    /** Any thread. */
+    @Nullable
+    String describeHold(int mount) {
+        return held.get(mount);
+    }
+
+    String describeMissing(int mount, int version) {
+        return held.getOrDefault(mount, automatic.describeMissing(mount, version));
+    }
+
+    boolean hasRegistered(PeerId peer) {
+        return registered.get(peer.value());
+    }
+
+    Stream<PeerId> registered() {
+        return registered.stream().mapToObj(PeerId::of);
+    }
+
+    void onLinkUp(PeerId peer, long now) {
+        linkedAtNanos.put(peer, now);
+    }
+
+    void onLinkDown(PeerId peer) {
+        linkedAtNanos.remove(peer);
     }
 
     void onAnnouncement(PeerId peer, Announcement.OfMount announcement) {
@@ -49,14 +101,14 @@ final class Activations {
     void onRegistration(PeerId peer) {
         registered.set(peer.value());
         automatic.onRegistration(peer);
-        requests.forEach(each -> each.onRegistration(peer));
+        requests.forEach(RequestedActivation::forgetReplies);
         publishPending();
     }
 
     void onRestore(List<PeerId> peers) {
         peers.forEach(peer -> registered.set(peer.value()));
         automatic.onRestore();
-        requests.forEach(RequestedActivation::onRestore);
+        requests.forEach(RequestedActivation::forgetReplies);
         publishPending();
     }
 
@@ -67,11 +119,14 @@ final class Activations {
     }
 
     void advance(PeerStatus status, long now) {
-        requests.advance(status, now, effects::announce, effects::activate);
-        if (!allActive) {
-            followVoters(status.members());
+        if (!status.ready()) {
+            linkedAtNanos.replaceAll((peer, earlier) -> now);
         }
-        if (allActive || !status.ready()) {
+        requests.advance(status, () -> awaitedObservers(status.members(), now), held.keySet(), now, effects);
+        if (!settled) {
+            followVoters(status.members(), now);
+        }
+        if (settled || !status.ready()) {
             warnAtNanos = now + WARN_AFTER_NANOS; // Time without a leader is not the fault of a missing mount.
             return;
         }
@@ -80,24 +135,34 @@ final class Activations {
         }
         if (now - warnAtNanos >= 0) {
             warnAtNanos = now + 6 * WARN_AFTER_NANOS;
-            automatic.pending().forEach(mount -> effects.warn(automatic.describeMissing(mount.id(), mount.version())));
+            automatic.pending().forEach(mount -> effects.warn(describeMissing(mount.id(), mount.version())));
         }
     }
 
     boolean isIdle() {
-        return allActive && requests.isIdle();
+        return settled && requests.isIdle();
+    }
+
+    /** An observer that the leader has never admitted cannot reply, and has served nothing. It gets a limited time. */
+    private List<PeerId> awaitedObservers(PeerMembers members, long now) {
+        return members.observers().stream()
+                .filter(peer -> hasRegistered(peer) || now - linkedAtNanos.getOrDefault(peer, now) < reconnectNanos)
+                .toList();
     }
 
     /** During a change, both the old and the new voters must have a mount, because either set may end up deciding. */
-    private void followVoters(PeerMembers members) {
+    private void followVoters(PeerMembers members, long now) {
         Set<PeerId> voters = new TreeSet<>(members.voters());
         voters.addAll(members.pendingVoters());
-        if (automatic.setMembers(voters, members.observers())) {
+        if (automatic.setMembers(voters, awaitedObservers(members, now))) {
             publishPending();
         }
     }
 
     private void propose(MountActivation.Proposal record, PeerStatus status, long now) {
+        if (held.containsKey(record.mount().id())) {
+            return;
+        }
         PeerMembers members = status.members();
         // Only the leader is connected to every observer that follows the log.
         boolean leads = status.role() == Role.LEADING;
@@ -110,19 +175,17 @@ final class Activations {
     }
 
     private boolean includesAllRegistered(PeerMembers members) {
-        return registered.stream()
-                .mapToObj(PeerId::of)
+        return registered()
                 .allMatch(peer ->
                         members.voters().contains(peer) || members.observers().contains(peer));
     }
 
     private void publishPending() {
         List<MountVersion> pending = automatic.pending();
-        allActive = pending.isEmpty();
+        settled = pending.stream().allMatch(mount -> held.containsKey(mount.id()));
         effects.mountsPending(
-                allActive
+                pending.isEmpty()
                         ? null
-                        : automatic.describeMissing(
-                                pending.get(0).id(), pending.get(0).version()));
+                        : describeMissing(pending.get(0).id(), pending.get(0).version()));
     }
 }

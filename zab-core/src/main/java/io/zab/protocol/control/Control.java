@@ -28,6 +28,8 @@ public final class Control {
     private final NoteLinks links;
     private final ChangeRelay relay;
     private final Resizer resizer;
+    private final HoldPolicy holds;
+    private final Upgrades upgrades;
 
     private PeerStatus status;
     private volatile Standing standing = Standing.UNCHECKED;
@@ -55,6 +57,8 @@ public final class Control {
         this.relay = new ChangeRelay(links, effects);
         this.resizer = new Resizer(settings, list, links, effects);
         this.activations = new Activations(settings, effects, now);
+        this.holds = new HoldPolicy(settings, machine, activations, links, !status.bootstrapped());
+        this.upgrades = new Upgrades(settings, holds, activations, links, effects, now);
         this.candidates = new VoterCandidates(
                 settings.self(),
                 settings.mounts().stream().map(ControlSettings.Mounted::own).toList(),
@@ -104,6 +108,7 @@ public final class Control {
                 effects.announce(new Announcement.Runs(own));
             }
         }
+        upgrades.advance(status, payloadBytesMax, now);
         activations.advance(status, now);
     }
 
@@ -119,7 +124,11 @@ public final class Control {
 
     /** Returns whether the driver may sleep until the next heartbeat. */
     public boolean isIdle() {
-        return status.ready() && standing != Standing.UNCHECKED && activations.isIdle() && relay.isIdle();
+        return status.ready()
+                && standing != Standing.UNCHECKED
+                && activations.isIdle()
+                && upgrades.isIdle()
+                && relay.isIdle();
     }
 
     // ---- Links
@@ -128,16 +137,19 @@ public final class Control {
     public void linkUp(PeerId peer, long link, Set<PeerId> listed) {
         links.add(peer, link, listed);
         links.send(peer, new Note.OwnStanding(standing));
+        activations.onLinkUp(peer, now);
         requestPayloadLimit(peer);
     }
 
     public void linkDown(PeerId peer) {
         links.remove(peer);
+        activations.onLinkDown(peer);
         candidates.forget(peer);
         relay.onLinkDown(peer);
     }
 
     public void note(PeerId from, long link, Note note) {
+        upgrades.onNote(from, link, note, now);
         if (note instanceof Note.Change request) {
             relay.onRequest(from, link, request, now);
         } else if (note instanceof Note.Changed reply) {
@@ -184,6 +196,7 @@ public final class Control {
     public void registered(PeerId peer) {
         writableAt = null;
         activations.onRegistration(peer);
+        upgrades.recheck(now);
         candidates.forget(peer);
     }
 
@@ -196,6 +209,7 @@ public final class Control {
     public void activated(MountVersion active) {
         writableAt = null;
         activations.onActive(active);
+        upgrades.recheck(now);
         candidates.require(active);
     }
 
@@ -213,12 +227,28 @@ public final class Control {
 
     /** Explains why a version is not active. */
     public String describeMissing(int mount, int version) {
-        return activations.automatic.describeMissing(mount, version);
+        return activations.describeMissing(mount, version);
     }
 
     /** Explains why a requested version is not active. Any thread. */
     public String describeRequest(int mount) {
-        return activations.requests.describeMissing(mount);
+        String hold = describeHold(mount);
+        return hold != null ? hold : activations.requests.describeMissing(mount);
+    }
+
+    /** Explains why a voter holds the mount's next version back, or returns null if none does. Any thread. */
+    public @Nullable String describeHold(int mount) {
+        return activations.describeHold(mount);
+    }
+
+    /** Describes the steps of an upgrade that the voters have not taken yet. Any thread. */
+    public List<String> pendingUpgrade() {
+        return upgrades.describePending();
+    }
+
+    /** Lifts the voters' holds. The answer is empty once no step is pending, or lists the obstacles at the deadline. */
+    public void finishUpgrade(long deadlineNanos, Consumer<List<String>> answer) {
+        upgrades.finish(deadlineNanos, answer, now);
     }
 
     // ---- Writes for mount 0
@@ -257,9 +287,10 @@ public final class Control {
         relay.advance(current, now);
     }
 
-    /** Returns why the peer list makes this node fail its readiness check, with the remedy, or null. Any thread. */
-    public @Nullable String listProblem() {
-        return resizer.problem();
+    /** Returns why the peer list or the payload limit makes this node fail its readiness check, with the remedy, or null. Any thread. */
+    public @Nullable String settingsProblem() {
+        String list = resizer.problem();
+        return list != null ? list : holds.problem();
     }
 
     /** Returns whether a node may skip data. One that started empty learns only from the log whether it votes. */

@@ -32,6 +32,9 @@ public interface ControlEffects {
     /** Passes another node's request to this node's {@link io.zab.protocol.PayloadLimit}. */
     void payloadRequested(PeerId from, long link, int bytes);
 
+    /** Sets whether this node, as the leader, must leave the payload limit as it is. Until the first call, it must. */
+    void holdPayloadLimit(boolean held);
+
     /** Stores the peer list's history before any later log record, so that a restart cannot reopen a finished edit. */
     void storeList(ListHistory.Stored list);
 

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import io.zab.PeerId;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one process of a node was started with.
@@ -11,6 +12,8 @@ import java.util.Set;
  * @param followsList whether an edit of the list changes the voters
  * @param requestedPayloadBytes the payload limit that it asks for, or 0
  * @param reconnectNanos how long a running observer may take to connect to this process
+ * @param holdUpgrades whether it holds all upgrades back or none; null to hold those that may lock observers out
+ * @param followersMax how many nodes it can lead with the payload limit that it asks for
  */
 public record ControlSettings(
         PeerId self,
@@ -19,9 +22,16 @@ public record ControlSettings(
         int level,
         List<Mounted> mounts,
         int requestedPayloadBytes,
-        long reconnectNanos) {
+        long reconnectNanos,
+        @Nullable Boolean holdUpgrades,
+        int followersMax) {
     /** The version of a mount that the node runs, and the highest one that becomes active without a request. */
     public record Mounted(MountVersion own, MountVersion automatic) {
+        /** Whether it is one of zab's own mounts, whose version rises with the library. */
+        boolean isZabs() {
+            return own.id() > 255;
+        }
+
         public boolean needsRequest() {
             return automatic.version() < own.version();
         }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -25,6 +26,9 @@ final class MountActivation {
     private static final class Progress {
         final MountVersion own;
         final Map<PeerId, Integer> announced = new LinkedHashMap<>();
+        /** The highest version for the first activation. */
+        MountVersion first;
+
         int active;
         /** The highest version whose activation was proposed since the last announcement. */
         int requested;
@@ -34,6 +38,7 @@ final class MountActivation {
 
         Progress(MountVersion own) {
             this.own = own;
+            this.first = own;
         }
     }
 
@@ -44,6 +49,11 @@ final class MountActivation {
     MountActivation(Collection<PeerId> voters, List<MountVersion> own) {
         this.voters = List.copyOf(voters);
         own.forEach(mount -> mounts.put(mount.id(), new Progress(mount)));
+    }
+
+    /** Lets a mount's first activation reach this version, although later ones need a request for it. */
+    void startWith(MountVersion first) {
+        Objects.requireNonNull(mounts.get(first.id())).first = first;
     }
 
     /** Sets the nodes whose announcements are needed, and returns whether they have changed. */
@@ -115,13 +125,14 @@ final class MountActivation {
             if (mount.active >= mount.own.version()) {
                 continue;
             }
+            MountVersion offered = mount.active == 0 ? mount.first : mount.own;
             if (!mount.announcedOnce || nowNanos - mount.announcedAt >= REPEAT_NANOS) {
                 mount.announcedOnce = true;
                 mount.announcedAt = nowNanos;
                 mount.requested = 0;
-                proposals.add(new Proposal(mount.own, true));
+                proposals.add(new Proposal(offered, true));
             }
-            int common = mount.own.version();
+            int common = offered.version();
             for (PeerId voter : voters) {
                 common = Math.min(common, mount.announced.getOrDefault(voter, 0));
             }

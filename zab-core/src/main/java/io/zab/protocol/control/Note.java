@@ -4,6 +4,7 @@ import io.zab.VoterChange;
 import io.zab.protocol.ChangeOutcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What one node sends to another beside the protocol's messages. A note is lost if its link breaks. */
@@ -22,6 +23,12 @@ public sealed interface Note {
 
     /** States the sender's standing, on each new link and after each change. */
     record OwnStanding(Standing standing) implements Note {}
+
+    /** Lists the sender's pending steps, and replaces its earlier list. */
+    record PendingSteps(List<UpgradeStep> steps) implements Note {}
+
+    /** Asks a voter to lift its holds for a moment, because an operator is finishing the upgrade. */
+    record Finish() implements Note {}
 
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {

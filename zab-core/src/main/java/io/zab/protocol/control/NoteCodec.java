@@ -13,6 +13,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -26,6 +27,8 @@ final class NoteCodec {
     private static final int NOT_APPLIED = 3;
     private static final int UNKNOWN = 4;
     private static final int PAYLOAD_REQUEST = 16;
+    private static final int PENDING_STEPS = 24;
+    private static final int FINISH = 25;
     private static final int LIST_EDIT = 32;
     private static final int STANDING = 33;
 
@@ -39,6 +42,7 @@ final class NoteCodec {
     /** Keeps a note far below the transports' limit. */
     static final int IDS_MAX = 1_000;
 
+    private static final int UPGRADE_STEPS_MAX = 8;
     private static final int REASON_CHARS_MAX = 4_000;
 
     /** The index is the code in a note. */
@@ -61,6 +65,10 @@ final class NoteCodec {
             } else if (note instanceof Note.PayloadRequest request) {
                 out.writeByte(PAYLOAD_REQUEST);
                 out.writeInt(request.bytes());
+            } else if (note instanceof Note.PendingSteps pending) {
+                writeSteps(out, pending.steps());
+            } else if (note instanceof Note.Finish) {
+                out.writeByte(FINISH);
             } else if (note instanceof Note.ListEdit edit) {
                 out.writeByte(LIST_EDIT);
                 out.writeBoolean(edit.open());
@@ -108,6 +116,8 @@ final class NoteCodec {
         return switch (kind) {
             case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
             case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
+            case PENDING_STEPS -> readSteps(in);
+            case FINISH -> new Note.Finish();
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
             case TRANSFER, TRANSFER + 1, TRANSFER + 2, TRANSFER + 3 ->
@@ -119,6 +129,26 @@ final class NoteCodec {
 
     private static @Nullable Note readStanding(int code) {
         return code < STANDINGS.size() ? new Note.OwnStanding(STANDINGS.get(code)) : null;
+    }
+
+    private static void writeSteps(DataOutputStream out, List<UpgradeStep> steps) throws IOException {
+        int count = Math.min(steps.size(), UPGRADE_STEPS_MAX);
+        out.writeByte(PENDING_STEPS);
+        out.writeByte(count);
+        for (UpgradeStep step : steps.subList(0, count)) {
+            out.writeShort(step.mount());
+            out.writeInt(step.target());
+            out.writeBoolean(step.held());
+            writeReason(out, step.text());
+        }
+    }
+
+    private static Note readSteps(DataInputStream in) throws IOException {
+        List<UpgradeStep> steps = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            steps.add(new UpgradeStep(in.readUnsignedShort(), in.readInt(), in.readBoolean(), in.readUTF()));
+        }
+        return new Note.PendingSteps(steps);
     }
 
     private static Note readChange(int kind, DataInputStream in) throws IOException {

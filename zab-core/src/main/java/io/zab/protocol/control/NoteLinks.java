@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The current link to each peer, and what is known for as long as it lasts. */
@@ -21,6 +22,9 @@ final class NoteLinks {
 
         boolean editReceived;
         boolean editSent;
+        int payloadRequest;
+        List<UpgradeStep> stepsReceived = List.of();
+        List<UpgradeStep> stepsSent = List.of();
 
         Link(long number, Set<PeerId> listed) {
             this.number = number;
@@ -52,6 +56,10 @@ final class NoteLinks {
 
     void sendToAll(Note note) {
         List.copyOf(links.keySet()).forEach(peer -> send(peer, note));
+    }
+
+    void forEach(BiConsumer<PeerId, Link> action) {
+        links.forEach(action);
     }
 
     /** Returns false if the peer has no link that carries notes. */

@@ -24,6 +24,7 @@ final class RequestedActivation {
     private final PeerId self;
     private final MountVersion own;
     private final Map<PeerId, Announcement.Reply> replies = new LinkedHashMap<>();
+    private Collection<PeerId> ownObservers = List.of();
     private int active;
     private boolean requesting;
     private boolean requestSent;
@@ -64,13 +65,21 @@ final class RequestedActivation {
         }
     }
 
-    /** Forgets a peer's reply, because its new process may run other code. */
-    void onRegistration(PeerId peer) {
-        replies.remove(peer);
+    /** Ends this node's request. A voter also withholds its reply, without which no other node activates the version. */
+    void hold(boolean voter) {
+        endRequest();
+        replyDue &= !voter;
     }
 
-    /** Forgets all replies, because the snapshot may cover registration records. */
-    void onRestore() {
+    private void endRequest() {
+        requesting = false;
+        requestSent = false;
+        requestApplied = false;
+        replies.clear();
+    }
+
+    /** Call it when a process may have registered. It may run other code, or be an observer that no reply names. */
+    void forgetReplies() {
         replies.clear();
     }
 
@@ -86,12 +95,10 @@ final class RequestedActivation {
 
     /** Returns what to announce now. Call it only while the node is ready. */
     List<Announcement.OfMount> poll(Collection<PeerId> observers, long nowNanos) {
+        ownObservers = observers;
         List<Announcement.OfMount> due = new ArrayList<>();
         if (requesting && (active >= own.version() || nowNanos - requestedAt > REQUEST_NANOS)) {
-            requesting = false;
-            requestSent = false;
-            requestApplied = false;
-            replies.clear();
+            endRequest();
         }
         if (requesting && nowNanos - announceAt >= 0) {
             announceAt = nowNanos + MountActivation.REPEAT_NANOS;
@@ -137,6 +144,7 @@ final class RequestedActivation {
     private SortedSet<PeerId> needed(Collection<PeerId> voters) {
         SortedSet<PeerId> needed = new TreeSet<>(voters);
         needed.add(self);
+        needed.addAll(ownObservers);
         for (PeerId voter : voters) {
             Announcement.Reply reply = replies.get(voter);
             if (reply != null) {

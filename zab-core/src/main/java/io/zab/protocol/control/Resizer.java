@@ -92,6 +92,11 @@ final class Resizer {
             effects.storeList(history.settle());
             announce(false);
             report(voters, null);
+        } else if (edited && isMinority(voters)) {
+            report(
+                    voters,
+                    "The quorum still counts " + omitted + ", because an edit never removes half of the voters or more."
+                            + " Correct the list if it is outdated. Otherwise remove them with a voter change, or in smaller edits");
         } else if (edited && followsList) {
             announce(true);
             follow(voters);
@@ -104,6 +109,11 @@ final class Resizer {
                             : "The quorum still counts " + omitted
                                     + ". Remove them with a voter change, or list them again");
         }
+    }
+
+    /** A list this short may be outdated, and needs no other node's consent. Two voters have no fault tolerance to lose. */
+    private boolean isMinority(Set<PeerId> voters) {
+        return followsList && voters.size() > 2 && 2 * listed.size() <= voters.size();
     }
 
     private void announce(boolean edited) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs a {@link RequestedActivation} for each mount whose version needs a request. On an observer, it also answers the
@@ -78,10 +79,11 @@ final class VersionRequests {
         return new Announcement.Reply(own, List.of());
     }
 
-    void advance(PeerStatus status, long now, Consumer<Announcement> announce, Consumer<MountVersion> activate) {
+    void advance(
+            PeerStatus status, Supplier<List<PeerId>> observers, Set<Integer> held, long now, ControlEffects effects) {
         if (!unanswered.isEmpty() && status.ready()) {
             if (status.members().observers().contains(settings.self())) {
-                unanswered.values().forEach(wanted -> announce.accept(replyTo(wanted)));
+                unanswered.values().forEach(wanted -> effects.announce(replyTo(wanted)));
             }
             unanswered.clear();
         }
@@ -97,10 +99,13 @@ final class VersionRequests {
             PeerMembers members = status.members();
             Set<PeerId> voters = new TreeSet<>(members.voters());
             voters.addAll(members.pendingVoters());
-            activation.poll(members.observers(), now).forEach(announce);
+            if (held.contains(activation.own().id())) {
+                activation.hold(voters.contains(settings.self()));
+            }
+            activation.poll(observers.get(), now).forEach(effects::announce);
             MountVersion common = activation.takeActivation(voters);
             if (common != null) {
-                activate.accept(common);
+                effects.activate(common);
             }
             entry.missing = activation.describeMissing(voters);
         }

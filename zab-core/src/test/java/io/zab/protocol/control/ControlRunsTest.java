@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Checks rules C1 to C6 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
+/** Checks rules C1 to C6, C8 and C10 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
 class ControlRunsTest {
     /** The only node whose state is ever corrupt, so that every majority is correct. */
     private static final PeerId FRAGILE = PeerId.of(3);
@@ -36,6 +36,9 @@ class ControlRunsTest {
         release = cluster.random.nextInt(ModelNode.NEWEST + 1);
         list = cluster.voters;
         try {
+            if (seed % 3 == 0) {
+                foundWithHolds();
+            }
             ModelCluster.ALL.forEach(id -> cluster.restart(id, release, list));
             // In a long run, later restarts would hide a procedure that is stuck.
             for (int left = cluster.random.nextBoolean() ? 80 : 3; left > 0; left--) {
@@ -47,6 +50,14 @@ class ControlRunsTest {
             throw new AssertionError("Seed " + seed + ": " + e + "\n" + String.join("\n", cluster.trace), e);
         }
         return cluster.trace;
+    }
+
+    private void foundWithHolds() {
+        cluster.holds = true;
+        int first = 1 + cluster.random.nextInt(2);
+        ModelCluster.ALL.forEach(id -> cluster.restart(id, first, list));
+        cluster.await("a new cluster holds nothing back", node -> node.control.activeVersion(ModelNode.MOUNT) == first);
+        cluster.founded = true;
     }
 
     private void operate() {
@@ -93,7 +104,7 @@ class ControlRunsTest {
         cluster.restart(
                 id,
                 cluster.fault(20) ? cluster.random.nextInt(ModelNode.NEWEST + 1) : release,
-                cluster.fault(10) ? anyList() : list);
+                cluster.fault(10) ? anyList() : cluster.fault(5) ? ResizerTest.ids(id.value()) : list);
     }
 
     private PeerId anyId() {
@@ -120,6 +131,16 @@ class ControlRunsTest {
         cluster.runOneSecond();
         cluster.await("all are ready", ModelNode::isReady);
         startWithWrongState();
+        if (cluster.holds) {
+            cluster.await("all name the held step", node -> node.control.describeHold(ModelNode.MOUNT) != null);
+            cluster.finishing = true;
+            cluster.running
+                    .get(anyId())
+                    .control
+                    .finishUpgrade(
+                            cluster.now + 30 * Control.REPEAT_NANOS,
+                            left -> assertThat(left).isEmpty());
+        }
         cluster.await("version 2 is active", node -> node.control.activeVersion(ModelNode.MOUNT) >= 2);
         cluster.await("the requested version is active", node -> {
             node.control.needVersion(ModelNode.MOUNT, ModelNode.NEWEST);

@@ -35,6 +35,9 @@ class IgnoredEffects implements ControlEffects {
     public void payloadRequested(PeerId from, long link, int bytes) {}
 
     @Override
+    public void holdPayloadLimit(boolean held) {}
+
+    @Override
     public void storeList(ListHistory.Stored list) {}
 
     @Override

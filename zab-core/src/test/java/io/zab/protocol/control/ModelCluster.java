@@ -41,6 +41,11 @@ final class ModelCluster {
     @Nullable
     ModelNode leader;
 
+    /** Whether the nodes hold upgrades back, which binds them after the first activation until an operator finishes. */
+    boolean holds;
+
+    boolean founded;
+    boolean finishing;
     boolean faulty = true;
     long now;
     private long lastLink;

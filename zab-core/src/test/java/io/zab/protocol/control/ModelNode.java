@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3 on its effects. */
+/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3, C8 and C10 on its effects. */
 final class ModelNode extends IgnoredEffects implements MachineView {
     static final int MOUNT = 1;
 
@@ -58,9 +58,6 @@ final class ModelNode extends IgnoredEffects implements MachineView {
     /** The processes whose registration this one has applied. */
     private final Set<ModelNode> known = new HashSet<>();
 
-    /** The observers that were connected when this process first requested a version. */
-    private @Nullable List<ModelNode> asked;
-
     private int applied;
     private boolean ready;
     private boolean incomplete;
@@ -89,7 +86,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
                         new MountVersion(MOUNT, "m", version),
                         new MountVersion(MOUNT, "m", Math.min(version, NEWEST - 1))));
         control = new Control(
-                new ControlSettings(id, listed, true, 2, mounts, 0, Control.REPEAT_NANOS),
+                new ControlSettings(id, listed, true, 2, mounts, 0, Control.REPEAT_NANOS, cluster.holds, 0),
                 this,
                 history,
                 this,
@@ -235,13 +232,6 @@ final class ModelNode extends IgnoredEffects implements MachineView {
 
     @Override
     public void announce(Announcement announcement) {
-        if (asked == null
-                && announcement instanceof Announcement.Request request
-                && request.mount().version() == NEWEST) {
-            asked = cluster.running.values().stream()
-                    .filter(other -> !other.isVoter())
-                    .toList();
-        }
         cluster.propose(this, Type.ANNOUNCEMENT, announcement.encode());
     }
 
@@ -249,13 +239,15 @@ final class ModelNode extends IgnoredEffects implements MachineView {
     public void activate(MountVersion mount) {
         cluster.trace(id + " activates version " + mount.version());
         for (ModelNode other : cluster.running.values()) {
-            if (known.contains(other)
-                    && (other.isVoter() || (other.version > 0 && (asked == null || asked.contains(other))))) {
+            if (known.contains(other) && (other.isVoter() || other.version > 0)) {
                 assertThat(other.version)
                         .as("rule C1: the version of node %s", other.id)
                         .isGreaterThanOrEqualTo(mount.version());
             }
         }
+        assertThat(cluster.holds && cluster.founded && !cluster.finishing)
+                .as("rule C8: node %s activates a version that is held back", id)
+                .isFalse();
         cluster.propose(this, Type.ACTIVATION, mount.encode());
     }
 
@@ -281,6 +273,9 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         assertThat(directory.votersAtEdit)
                 .as("rule C3: the voters when node %s was edited", id)
                 .isEqualTo(cluster.voters);
+        assertThat(2 * listed.size())
+                .as("rule C10: twice the length of node %s's list", id)
+                .isGreaterThan(cluster.voters.size());
         change(change, deadlineNanos, answer);
     }
 

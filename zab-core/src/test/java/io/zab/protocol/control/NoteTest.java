@@ -12,6 +12,7 @@ import io.zab.protocol.PeerMembers;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -44,6 +45,9 @@ class NoteTest {
                 "02 0000000000000007 000200010002 00010003 0001fde8 02");
         assertBytes(new Note.Changed(7, new ChangeOutcome.Unknown("no")), "04 0000000000000007 00026e6f");
         assertBytes(new Note.PayloadRequest(1 << 20), "10 00100000");
+        assertBytes(
+                new Note.PendingSteps(List.of(new UpgradeStep(256, 4, true, "no"))), "18 01 0100 00000004 01 00026e6f");
+        assertBytes(new Note.Finish(), "19");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
         assertBytes(new Note.OwnStanding(Standing.SERVING), "21 00");

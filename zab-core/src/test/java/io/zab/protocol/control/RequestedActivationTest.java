@@ -64,7 +64,8 @@ class RequestedActivationTest {
         requestAndReply();
         activation.onAnnouncement(OTHER, reply());
 
-        activation.onRegistration(OTHER);
+        activation.forgetReplies();
+        activation.onAnnouncement(SELF, reply());
 
         assertThat(activation.takeActivation(VOTERS)).isNull();
     }

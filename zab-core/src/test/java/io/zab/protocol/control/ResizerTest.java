@@ -75,6 +75,31 @@ class ResizerTest extends IgnoredEffects {
     }
 
     @Test
+    void listOfHalfTheVotersOrFewerChangesNothingAndFailsReadinessAtOnce() {
+        for (SortedSet<PeerId> voters : List.of(THREE, ids(1, 2, 3, 4), FIVE)) {
+            start(voters, voters);
+            start(voters.equals(THREE) ? ids(1) : ids(1, 2), voters);
+            run(voters, 1);
+
+            assertThat(requests).isEmpty();
+            assertThat(resizer.problem()).contains("Correct the list");
+        }
+    }
+
+    @Test
+    void twoEditsShrinkThreeVotersToOne() {
+        start(THREE, THREE);
+        start(ids(1, 2), THREE);
+        run(THREE, 1);
+        start(ids(1), ids(1, 2));
+        run(ids(1, 2), 1);
+
+        assertThat(requests)
+                .containsExactly(
+                        VoterChange.create().remove(3), VoterChange.create().remove(2));
+    }
+
+    @Test
     void unchangedOrRevertedListUndoesNoVoterChange() {
         start(THREE, ids());
         assertListAsksForNothing(THREE, FIVE);
@@ -181,7 +206,7 @@ class ResizerTest extends IgnoredEffects {
     private void start(SortedSet<PeerId> listed, SortedSet<PeerId> voters) {
         links = new NoteLinks(this);
         resizer = new Resizer(
-                new ControlSettings(PeerId.of(1), listed, policy == EditPolicy.FOLLOW, 2, List.of(), 0, 0),
+                new ControlSettings(PeerId.of(1), listed, policy == EditPolicy.FOLLOW, 2, List.of(), 0, 0, null, 0),
                 file.open(policy, listed, voters, false),
                 links,
                 this);

@@ -24,6 +24,7 @@ public enum Key {
     JOIN_ONLY("join-only", "joinOnly", "--join-only"),
     CLUSTER_ID("cluster-id", "clusterId", "--cluster-id"),
     BOOTSTRAP_WAIT("bootstrap-wait", "bootstrapWait", "--bootstrap-wait"),
+    HOLD_UPGRADES("hold-upgrades", "holdUpgrades", "--hold-upgrades"),
     STARTUP_TIMEOUT("startup-timeout", "", "", ZAB, SPRING),
     SHUTDOWN_HOOK("shutdown-hook", "", "", ZAB),
     TASKS_ENABLED("tasks.enabled", "", "", SPRING),

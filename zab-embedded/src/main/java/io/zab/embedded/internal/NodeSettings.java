@@ -115,7 +115,7 @@ public final class NodeSettings {
         }
         try {
             if (!startupTimeout.isZero()) {
-                started.node().awaitMountsActive(startupTimeout);
+                Startup.await(started.node(), startupTimeout);
             }
             return started;
         } catch (TimeoutException e) {
@@ -237,6 +237,9 @@ public final class NodeSettings {
         values.checkHiddenNames(hasData());
         values.textOrEmpty(Key.CLUSTER).ifPresent(builder::cluster);
         values.duration(Key.BOOTSTRAP_WAIT).ifPresent(builder::bootstrapWait);
+        if (values.has(Key.HOLD_UPGRADES)) {
+            builder.holdUpgrades(values.flag(Key.HOLD_UPGRADES, false));
+        }
         values.integer(Key.PRIORITY).ifPresent(builder::priority);
         values.duration(Key.PROPOSE_TIMEOUT).ifPresent(builder::proposeTimeout);
         if (values.has(Key.HEARTBEAT) || values.has(Key.FOLLOWER_TIMEOUT) || values.has(Key.LEADER_TIMEOUT)) {

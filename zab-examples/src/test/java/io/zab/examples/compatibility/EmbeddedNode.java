@@ -153,6 +153,9 @@ final class EmbeddedNode {
                         .backup(Path.of(argument), LONG)
                         .thenApply(done -> true)
                         .join();
+            case "held" -> zab.node().admin().pendingUpgrade().toString().contains("held back");
+            case "finish" ->
+                zab.node().admin().finishUpgrade(LONG).thenApply(done -> true).join();
             case "compares" ->
                 Stream.of(ClusterAdmin.class.getMethods())
                         .anyMatch(method -> method.getName().equals("compareReplicas"));

@@ -70,6 +70,12 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
         roundOnEachNode();
 
         replace(OBSERVER, CURRENT);
+        await("the held version", () -> confirms(OBSERVER, "held", ""));
+        replace(OBSERVER, release);
+        roundOnEachNode();
+
+        replace(OBSERVER, CURRENT);
+        await("the end of the upgrade", () -> confirms(OBSERVER, "finish", ""));
         roundOnEachNode();
         verifyStep();
         assertEqualState();

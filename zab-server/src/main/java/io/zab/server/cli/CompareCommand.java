@@ -24,7 +24,7 @@ class CompareCommand extends ClientCommand {
                 : ExitStatus.FAILED;
     }
 
-    /** Sends a request that returns a comparison, and prints that after the prefix. */
+    /** Sends a request that returns a summary, and prints that after the prefix. */
     final Answer post(String target, String prefix) throws InterruptedException {
         Answer answer = write((client, server, timeout) ->
                 client.send(server, "POST", target + "timeout=" + timeout.toMillis(), new byte[0], timeout));

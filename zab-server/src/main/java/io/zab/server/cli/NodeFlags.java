@@ -13,6 +13,13 @@ final class NodeFlags {
     boolean joinOnly;
 
     @CommandLine.Option(
+            names = "--hold-upgrades",
+            description =
+                    "Keep a rollout reversible until finish-upgrade is run. By default, only a cluster that has had"
+                            + " observers does so. --hold-upgrades=false never does.")
+    boolean holdUpgrades;
+
+    @CommandLine.Option(
             names = "--cluster-id",
             paramLabel = "UUID",
             description = "Join only the cluster with this id, which the status command prints. Implies --join-only.")

@@ -9,7 +9,9 @@ public final class ServerCommands implements CommandSet {
     @Override
     public List<Section> sections() {
         return List.of(
-                new Section("Run a cluster", List.of("node", "start", "keygen", "status", "members", "transfer")),
+                new Section(
+                        "Run a cluster",
+                        List.of("node", "start", "keygen", "status", "members", "transfer", "finish-upgrade")),
                 new Section(
                         "Back up and recover",
                         List.of(
@@ -40,6 +42,7 @@ public final class ServerCommands implements CommandSet {
             case "status" -> new StatusCommand(terminal);
             case "members" -> new MembersCommand(terminal);
             case "transfer" -> new TransferCommand(terminal);
+            case "finish-upgrade" -> new FinishUpgradeCommand(terminal);
             case "lock" -> new LockCommand(terminal);
             case "instances" -> new InstancesCommand(terminal);
             case "usage" -> new UsageCommand(terminal);

@@ -112,7 +112,7 @@ final class SettingSources {
                 throw command.misused(key.flag() + " is empty; specify a value");
             }
             // A switch that is turned off means the default, so --dynamic=false does not contradict --observer.
-            flags.put(key, value.equals(false) ? "" : value.toString());
+            flags.put(key, value.equals(false) && key != Key.HOLD_UPGRADES ? "" : value.toString());
         });
         // These flags take only a number of milliseconds.
         flags.replaceAll((key, text) -> key == Key.LEASE || key == Key.BOOTSTRAP_WAIT ? text + "ms" : text);

@@ -58,6 +58,9 @@ final class StatusCommand extends ClientCommand {
             out.println("voting     no: the node is a learner until the leader registers its data directory");
         }
         printIfPresent(out, "state      ", status.get("incomplete"), System.lineSeparator());
+        if (status.get("pendingUpgrade") instanceof List<?> steps) {
+            steps.forEach(step -> out.println("upgrade    " + Terminal.escape(step)));
+        }
         if (status.get("replicas") instanceof Map<?, ?> replicas) {
             out.println("replicas   " + replicas.get("summary"));
         }

@@ -16,6 +16,7 @@ import io.zab.server.admin.MembersRoute;
 import io.zab.server.admin.MetricsRoute;
 import io.zab.server.admin.ReplicasRoute;
 import io.zab.server.admin.StatusRoute;
+import io.zab.server.admin.UpgradeRoute;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.Routes;
 import io.zab.server.page.NodePage;
@@ -108,6 +109,7 @@ public final class NodeRuntime implements AutoCloseable {
                 .or(new MembersRoute(started, dynamic))
                 .or(new LeaderRoute(started))
                 .or(new ReplicasRoute(started))
+                .or(new UpgradeRoute(started))
                 .or(page.routes())
                 .or(new MetricsRoute(
                         started,

@@ -66,6 +66,9 @@ public final class NodePage implements AutoCloseable {
                 sampler, 1_000, this::sample, LoggerFactory.getLogger(NodePage.class), "could not sample the node");
     }
 
+    /** The steps that the page lists above the nodes. */
+    public record PendingUpgrade(List<String> steps) {}
+
     /** Returns the routes of the page, its assets and its data. */
     public Routes routes() {
         return new PageRoutes(Map.of(
@@ -73,6 +76,8 @@ public final class NodePage implements AutoCloseable {
                 this::state,
                 NodeReport.PATH,
                 this::report,
+                "/live/upgrade",
+                () -> new PendingUpgrade(node.admin().pendingUpgrade()),
                 MemberReport.PATH,
                 () -> MemberReport.of(node)));
     }

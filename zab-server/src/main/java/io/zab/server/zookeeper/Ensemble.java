@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeId zab's id for this server
  * @param myid the N of its entry, or 1 if it is standalone
+ * @param observers how many entries are observers
  * @param standalone whether it has no peers, and so opens no port for them
  * @param bindHost where it listens for peers, if not at its own entry
  * @param client the address after the semicolon of its entry, or null
@@ -28,6 +29,7 @@ record Ensemble(
         long myid,
         List<PeerAddress> voters,
         boolean observer,
+        int observers,
         boolean standalone,
         @Nullable String bindHost,
         @Nullable InetSocketAddress client) {
@@ -71,7 +73,15 @@ record Ensemble(
         }
         String host = own.address().host();
         String bindHost = ServerLine.isWildcard(host) ? host : allInterfaces ? ServerLine.ALL_INTERFACES : null;
-        return new Ensemble(own.address().peer().value(), myid, voters, own.observer(), false, bindHost, own.client());
+        return new Ensemble(
+                own.address().peer().value(),
+                myid,
+                voters,
+                own.observer(),
+                servers.size() - voters.size(),
+                false,
+                bindHost,
+                own.client());
     }
 
     /**
@@ -79,7 +89,7 @@ record Ensemble(
      * directory. With their own ids, each would remain the only voter of its own tree.
      */
     private static Ensemble alone(String host, int port, @Nullable InetSocketAddress client) {
-        return new Ensemble(1, 1, List.of(new PeerAddress(new PeerId(1), host, port)), false, true, null, client);
+        return new Ensemble(1, 1, List.of(new PeerAddress(new PeerId(1), host, port)), false, 0, true, null, client);
     }
 
     private static void addDynamicFile(Settings settings, Path configDir, List<String> warnings) {

@@ -36,6 +36,10 @@ public final class ZookeeperNode implements AutoCloseable {
      */
     private static final long PAYLOAD_COPIES = 48;
 
+    // A leader's smallest buffers, in payloads. Its own part includes the reserve for two new voters.
+    private static final long LEADER_PAYLOADS = 20;
+    private static final long PAYLOADS_PER_SERVER = 5;
+
     private final NodeRuntime runtime;
     private final ZabNode node;
     private final ZkServer server;
@@ -75,7 +79,10 @@ public final class ZookeeperNode implements AutoCloseable {
 
     /** Returns a builder with the defaults that suit a ZooKeeper server. */
     public static ZabNodeBuilder builder(ZooConfig config, ZkServer server) {
-        return sized(ZabNode.builder().cluster(DEFAULT_CLUSTER), server.payloadBytes())
+        return sized(
+                        ZabNode.builder().cluster(DEFAULT_CLUSTER),
+                        server.payloadBytes(),
+                        budgetForObservers(config, server.payloadBytes()))
                 .timeouts(config.limits.timeouts())
                 .syncTimeout(config.limits.syncTimeout());
     }
@@ -87,20 +94,31 @@ public final class ZookeeperNode implements AutoCloseable {
      */
     @Deprecated
     public static ZabNodeBuilder builder() {
-        return sized(ZabNode.builder().cluster(DEFAULT_CLUSTER), ZkServer.PAYLOAD_BYTES);
+        return sized(ZabNode.builder().cluster(DEFAULT_CLUSTER), ZkServer.PAYLOAD_BYTES, 0);
     }
 
-    private static ZabNodeBuilder sized(ZabNodeBuilder builder, int payloadBytes) {
+    /** Returns the memory budget with which a leader admits every observer of zoo.cfg, or 0 if there is none. */
+    static long budgetForObservers(ZooConfig config, long payloadBytes) {
+        Ensemble ensemble = config.ensemble;
+        int servers = ensemble.voters().size() + ensemble.observers();
+        return ensemble.observers() == 0 ? 0 : payloadBytes * (LEADER_PAYLOADS + PAYLOADS_PER_SERVER * servers);
+    }
+
+    private static ZabNodeBuilder sized(ZabNodeBuilder builder, int payloadBytes, long budgetMin) {
         long largeWrites = PAYLOAD_COPIES * (payloadBytes - ZkServer.PAYLOAD_BYTES);
         return builder.payloadBytesAtLeast(payloadBytes)
                 // The tree and the connections may take most of the heap, and a snapshot keeps old nodes alive.
-                .memoryBudget(largeWrites
-                        + Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
+                .memoryBudget(Math.max(
+                        budgetMin,
+                        largeWrites
+                                + Math.max(
+                                        MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4)));
     }
 
     /** Lowers the tree's default limit by what raised limits of the connections and buffers take. 0 means not set. */
     public static void fitTree(ZooConfig config, ZkServerBuilder server, long clientBytes, long budgetBytes) {
-        server.treeBytesMax(config.limits.treeBytesMax(Runtime.getRuntime().maxMemory(), clientBytes, budgetBytes));
+        long budget = budgetBytes > 0 ? budgetBytes : budgetForObservers(config, ZkServer.PAYLOAD_BYTES);
+        server.treeBytesMax(config.limits.treeBytesMax(Runtime.getRuntime().maxMemory(), clientBytes, budget));
     }
 
     /** Lowers a raised jute.maxbuffer, with a warning, to what an explicit memory budget holds in any cluster. */
@@ -125,7 +143,12 @@ public final class ZookeeperNode implements AutoCloseable {
     public static ZookeeperNode start(
             ZooConfig config, @Nullable Path tree, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
         ZkServer server = build(config.server(), tree);
-        return start(config, tree, sized(builder, server.payloadBytes()), server, runtime);
+        return start(
+                config,
+                tree,
+                sized(builder, server.payloadBytes(), budgetForObservers(config, server.payloadBytes())),
+                server,
+                runtime);
     }
 
     /**
@@ -206,7 +229,7 @@ public final class ZookeeperNode implements AutoCloseable {
             throw new StartException(
                     "The data directory belongs to a cluster with the voters " + e.voters()
                             + ", so this server cannot run standalone. List them as server.N. To shrink to this server,"
-                            + " list only it, set standaloneEnabled=false, and keep the others running until they are removed",
+                            + " first shrink to two. Then list only it, set standaloneEnabled=false, and keep the other running until it is removed",
                     e);
         } catch (StartException e) {
             throw config.links.explain(e);

@@ -3,7 +3,7 @@ import {byId, clock, setText} from './dom.js';
 import {showCharts} from './charts.js';
 import {showConsole} from './console.js';
 import {showFailover} from './failover.js';
-import {showMembers} from './members.js';
+import {showMembers, showUpgrade} from './members.js';
 import {showNodes} from './nodes.js';
 import {showRecipes} from './recipes.js';
 import {authorization, refusal, showSignIn} from './token.js';
@@ -108,6 +108,9 @@ async function poll() {
         last = state;
         show(state, members);
         answered.splice(0, covered).forEach(resolve => resolve());
+        if (state.self !== null) {
+          showUpgrade((await load('live/upgrade')).body?.steps ?? []);
+        }
       }
     }
   } finally {

@@ -8,6 +8,7 @@ import io.zab.server.admin.LeaderRoute;
 import io.zab.server.admin.MembersRoute;
 import io.zab.server.admin.MetricsRoute;
 import io.zab.server.admin.ReplicasRoute;
+import io.zab.server.admin.UpgradeRoute;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
 import io.zab.server.http.Request;
@@ -48,7 +49,7 @@ class TokenGateTest {
             GET /live/page.js /live/dom.js /live/token.js /live/nodes.js /live/members.js /live/charts.js | open
             GET /live/failover.js /live/recipes.js /live/zookeeper.js /live/uplot.js | open
             GET /status /members /metrics /holds/a | read admin
-            GET /kv/a/b /kv/ /dump /entries /live/state /live/members /live/report | read
+            GET /kv/a/b /kv/ /dump /entries /live/state /live/members /live/report /live/upgrade | read
             GET /jobs /jobs/a /queues/a /queues/a/dead /work/a | read
             GET /config/keys /config/watch /config/keys/a/b /config/history/a/b | read
             HEAD /kv/../health/live | read
@@ -64,7 +65,7 @@ class TokenGateTest {
             POST /console/trigger /console/pause /console/resume /console/remove | write
             POST /console/redrive /console/discard /console/set /console/rollback | write
             POST /console/end /console/release | admin
-            POST /members /leader /backup /replicas/compare /replicas/repair | admin
+            POST /members /leader /backup /replicas/compare /replicas/repair /upgrade/finish | admin
             DELETE /holds/a/1 /jobs/a/runs/1 /jobs//runs/ | admin
             """;
 
@@ -89,6 +90,7 @@ class TokenGateTest {
                 .or(new MembersRoute(node, false))
                 .or(new LeaderRoute(node))
                 .or(new ReplicasRoute(node))
+                .or(new UpgradeRoute(node))
                 .or(page.routes())
                 .or(new MetricsRoute(node, server))
                 .or(cluster.recipes(1))

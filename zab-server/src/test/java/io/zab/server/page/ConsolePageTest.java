@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
+import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.TextCodecs;
@@ -12,6 +13,7 @@ import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.server.access.ApiSecurity;
+import io.zab.server.admin.UpgradeRoute;
 import io.zab.server.http.HttpServer;
 import io.zab.server.recipes.ConsoleData;
 import io.zab.server.recipes.ServedCluster;
@@ -23,7 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -69,6 +73,28 @@ class ConsolePageTest {
             purgeCounters();
             mistypeSetting();
             assertThat(browser.problems()).allMatch(problem -> problem.matches(".*status of (401|412).*"));
+        }
+    }
+
+    @Test
+    void operatorFinishesAnUpgrade(@TempDir Path directory) throws Exception {
+        Properties settings = new Properties();
+        settings.putAll(Map.of("zab.standalone", true, "zab.data-dir", directory, "zab.hold-upgrades", true));
+        Zab.start(settings).close();
+        settings.put("zab.payload-max", "2MB");
+        try (Browser started = new Browser();
+                Zab upgraded = Zab.start(settings);
+                NodePage page = new NodePage(upgraded.node(), upgraded.coordination());
+                HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
+            browser = started;
+            server.serve(page.routes().or(new UpgradeRoute(upgraded.node())));
+            browser.open(URI.create("http://127.0.0.1:" + server.address().getPort() + "/"));
+            browser.awaitText("#upgrade", "payload limit", "held back");
+            browser.screenshot("console-upgrade");
+            browser.click("#finish-upgrade");
+            confirm();
+            browser.await("#upgrade-steps li", List::isEmpty);
+            assertThat(upgraded.node().payloadBytesMax()).isEqualTo(2 << 20);
         }
     }
 

@@ -41,6 +41,7 @@ final class Deployment {
 
     String cluster;
     boolean joinOnly;
+    boolean holdsUpgrades;
 
     Deployment(String cluster, SplittableRandom random) {
         this.cluster = cluster;
@@ -85,6 +86,9 @@ final class Deployment {
             values.set(Key.PAYLOAD_MAX, releaseOf(id).payloadMib() + "MB");
         }
         values.set(Key.MEMORY_BUDGET, releaseOf(id).budgetMib() + "MB");
+        if (holdsUpgrades) {
+            values.set(Key.HOLD_UPGRADES, "true");
+        }
         if (fewRequests) {
             values.set(Key.OUTSTANDING_REQUESTS, "32");
             values.set(Key.OUTSTANDING_SIZE, "16MB");

@@ -95,6 +95,7 @@ final class Incarnation implements NodeListener {
                 /* mounts= */ List.of(),
                 /* level= */ 1,
                 /* idIsRandom= */ false,
+                /* holdUpgrades= */ null,
                 new NodeConfig.Identity(false, null, Duration.ZERO)));
     }
 

@@ -106,8 +106,7 @@ public final class OperatedRuns implements Callable<Integer> {
         SplittableRandom random = Randoms.of(seed, "operations");
         List<Kind> kinds = new ArrayList<>(List.of(Kind.RESTART));
         for (Kind kind : Kind.values()) {
-            if (random.nextInt(3) < (Kind.faults().contains(kind) ? 1 : 2)
-                    && !Kind.failing().contains(kind)) {
+            if (random.nextInt(3) < (Kind.faults().contains(kind) ? 1 : 2)) {
                 kinds.add(kind);
             }
         }

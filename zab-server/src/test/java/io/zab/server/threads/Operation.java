@@ -53,11 +53,6 @@ record Operation(Kind kind, int node, int variant) {
         static Set<Kind> faults() {
             return EnumSet.range(RESTART, EXECUTOR_ENDS);
         }
-
-        /** Returns the kinds that run only on request, because zab fails their checks. */
-        static Set<Kind> failing() {
-            return EnumSet.of(UNDO_PAYLOAD, UNDO_MOUNT, STALE_LIST);
-        }
     }
 
     static Operation choose(List<Kind> kinds, int nodes, SplittableRandom random) {

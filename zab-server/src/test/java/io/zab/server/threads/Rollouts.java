@@ -31,6 +31,10 @@ final class Rollouts {
         run.deployment.release = next;
         run.deployment.releases.clear();
         int voter = run.correctVoterOtherThan(0);
+        if (run.deployment.holdsUpgrades) {
+            run.retry(
+                    "ReleaseBecomesActive", deadline -> run.node(voter).admin().finishUpgrade(deadline));
+        }
         run.supervise(
                 "ReleaseBecomesActive",
                 () -> run.activeVersion(voter) == next.version()
@@ -59,7 +63,9 @@ final class Rollouts {
         rollOutAndUndo(current.withLimits(choices.nextInt(12, 17), current.budgetMib()), choices);
     }
 
+    /** The release brings the setting that makes it reversible, and later releases keep that. */
     void undoMount(SplittableRandom choices) {
+        run.deployment.holdsUpgrades = true;
         rollOutAndUndo(run.deployment.release.withMount(++lastMount), choices);
     }
 
@@ -74,7 +80,7 @@ final class Rollouts {
             } catch (StartException refused) {
                 break;
             }
-            run.loadUntil(Duration.ofSeconds(20), () -> run.isReady(id), choices);
+            run.loadUntil(Duration.ofSeconds(10), () -> run.isReady(id), choices);
             if (!run.isReady(id)) {
                 break;
             }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerAddress;
 import io.zab.Timeouts;
+import io.zab.protocol.PeerSettings;
+import io.zab.runtime.MemoryBudget;
 import io.zab.server.program.CommandFailed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -62,6 +64,22 @@ class ZooConfigTest {
 
     private static List<String> voters(ZooConfig config) {
         return config.ensemble.voters().stream().map(PeerAddress::toString).toList();
+    }
+
+    @Test
+    void memoryBudgetAdmitsEveryListedObserver() throws Exception {
+        var followersMax = MemoryBudget.class.getDeclaredMethod("followersMax");
+        followersMax.setAccessible(true);
+        String servers = THREE;
+        for (int id = 4; id <= 40; id++) {
+            servers += "\nserver." + id + "=o" + id + ":2888:3888:observer";
+            for (int payload : List.of(2 << 20, 16 << 20)) {
+                long budget = ZookeeperNode.budgetForObservers(read(PORT, servers), payload);
+                assertThat((int) followersMax.invoke(MemoryBudget.fitDynamic(budget, payload, 3, null)))
+                        .as("%d servers, payloads of %d bytes", id, payload)
+                        .isGreaterThanOrEqualTo(id - 1 + PeerSettings.NEW_VOTERS_RESERVE);
+            }
+        }
     }
 
     @Test

@@ -77,6 +77,9 @@ final class AddressBook {
     }
 
     void onLinkUp(Link link) {
+        if (!link.theirs.listens() && learned.containsKey(link.connector.peer)) {
+            forget(link.connector.peer); // A former voter has returned as an observer.
+        }
         sent.put(link, null);
         refreshLater();
     }

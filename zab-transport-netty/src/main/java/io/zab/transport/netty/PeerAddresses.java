@@ -60,6 +60,11 @@ final class PeerAddresses {
         return isConfigured() || isLearned();
     }
 
+    /** Returns whether the peer is listed, or may still listen where it announced. */
+    boolean mayListen() {
+        return isConfigured() || (isLearned() && !learnedRefused);
+    }
+
     /** Records the address that the peer announced, and returns whether that changes where to connect. */
     boolean learn(PeerAddress announced) {
         if (announced.equals(newest())) {

@@ -65,10 +65,10 @@ final class PeerConnector {
         return inbound == null ? null : inbound.theirs();
     }
 
-    /** Returns whether this id belongs to a listening peer: its address is known, or it is connected. */
+    /** Returns whether this id belongs to a listening peer: one that is connected, or may be reached. */
     boolean isListening() {
         Hello connected = connected();
-        return addresses.isKnown() || (connected != null && connected.listens());
+        return addresses.mayListen() || (connected != null && connected.listens());
     }
 
     /** Returns whether there is neither a connection nor an address to make one. */

@@ -148,6 +148,20 @@ class DialOnlyTest {
     }
 
     @Test
+    void anUnlistedPeerThatNoLongerListensReturnsAsAnObserver() {
+        TestPeer one = openOne();
+        TestPeer two = peers.openDynamic(2, plaintext(), address, peers.address(2));
+        TlsPeers.exchange(two, one);
+        peers.awaitLogged("Peer 1: learned that peer 2");
+        two.close();
+        one.next(LinkEvent.Down.class);
+
+        TlsPeers.exchange(peers.openDynamic(2, plaintext(), address), one);
+
+        assertThat(one.endpoint().learnedAddress(PeerId.of(2))).isNull();
+    }
+
+    @Test
     void churnLeavesNoStateAndFewLogLines() throws IOException {
         TestPeer one = openOne();
         for (int id = OBSERVER; id < OBSERVER + 300; id++) {

@@ -101,6 +101,13 @@ public final class ClusterOperations {
         });
     }
 
+    /** Completes with whether any step was pending. */
+    public CompletableFuture<Boolean> finishUpgrade(Duration timeout) {
+        boolean pending = !node.admin().pendingUpgrade().isEmpty();
+        return audited(
+                "finish upgrade", () -> node.admin().finishUpgrade(timeout).thenApply(done -> pending));
+    }
+
     public CompletableFuture<Zxid> backup(Path file, Duration timeout) {
         return audited("take backup", () -> node.admin().backup(file, timeout));
     }

@@ -92,7 +92,10 @@ public final class MembersEndpoint {
                     leader.ifPresent(id -> body.put("leader", id.value()));
                     return body;
                 });
-            default -> throw new IllegalArgumentException("There is no action \"" + action + "\". Use leader");
+            case "finish-upgrade" -> operations.finishUpgrade(deadline).thenApply(pending -> members());
+            default ->
+                throw new IllegalArgumentException(
+                        "There is no action \"" + action + "\". Use leader or finish-upgrade");
         });
     }
 
@@ -117,6 +120,10 @@ public final class MembersEndpoint {
         String clusterId = admin.clusterId();
         if (clusterId != null) {
             body.put("clusterId", clusterId);
+        }
+        List<String> pending = admin.pendingUpgrade();
+        if (!pending.isEmpty()) {
+            body.put("pendingUpgrade", pending);
         }
         body.put("id", status.id().value());
         PeerId leader = status.leader();

@@ -283,7 +283,14 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
                     "No node has been started with this ZkServer. Pass mount() to ZabNodeBuilder.mount, then call start()");
         }
         long began = System.nanoTime();
-        started.node().awaitMountsActive(timeout);
+        if (started.node().admin().suspendedReason() == null) {
+            started.node().awaitReady(timeout);
+        }
+        // The pending version of another mount must not delay a tree that serves.
+        if (started.activeVersion() == 0) {
+            Duration left = timeout.minusNanos(System.nanoTime() - began);
+            started.node().awaitMountsActive(left.isNegative() ? Duration.ZERO : left);
+        }
         Importer importing = importer;
         if (importing != null) {
             importing.await(timeout.minusNanos(System.nanoTime() - began));

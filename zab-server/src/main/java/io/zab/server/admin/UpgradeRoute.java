@@ -1,0 +1,40 @@
+package io.zab.server.admin;
+
+import io.zab.ZabNode;
+import io.zab.embedded.internal.admin.ClusterOperations;
+import io.zab.server.http.Need;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.http.Route;
+import io.zab.server.http.RouteTable;
+import io.zab.server.json.Json;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code POST /upgrade/finish}. */
+public final class UpgradeRoute implements RouteTable {
+    public static final String FINISH = "/upgrade/finish";
+
+    private final ZabNode node;
+
+    public UpgradeRoute(ZabNode node) {
+        this.node = node;
+    }
+
+    @Override
+    public List<Route> table() {
+        return List.of(new Route("POST", FINISH, Need.ADMIN, (request, threads) -> finish(request)));
+    }
+
+    private CompletableFuture<Response> finish(Request request) {
+        try {
+            return new ClusterOperations(node, request.actor())
+                    .finishUpgrade(request.timeout())
+                    .thenApply(pending -> Response.json(
+                            200, Json.object("summary", pending ? "the upgrade is finished" : "no upgrade is pending")))
+                    .exceptionally(thrown -> Response.failure(thrown, true));
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
+        }
+    }
+}
