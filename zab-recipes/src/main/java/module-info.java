@@ -48,7 +48,11 @@ module io.zab.recipes {
             io.zab;
     opens io.zab.recipes.internal.queue to
             io.zab;
+    opens io.zab.recipes.internal.remote to
+            io.zab;
     opens io.zab.recipes.internal.state to
+            io.zab;
+    opens io.zab.recipes.internal.view to
             io.zab;
     opens io.zab.recipes.internal.work to
             io.zab;

@@ -206,22 +206,22 @@ public final class Coordination {
      * namespace's recipes, but the totals cover the cluster.
      */
     public Overview overview() {
-        return engine.overview(namespace, name -> true);
+        return engine.overviewOf(namespace, null);
     }
 
     /** Like {@link #overview()}, but lists only the recipes with these names. The totals still cover all recipes. */
     public Overview overview(Set<String> names) {
-        return engine.overview(namespace, Set.copyOf(names)::contains);
+        return engine.overviewOf(namespace, Set.copyOf(names));
     }
 
     /** Returns the lowest of the cluster's memory budget, what the voters' heaps hold, and what this node's heap holds. */
     public long limitBytes() {
-        return engine.client().callLocked(engine.client().heap()::limit);
+        return engine.limitBytes();
     }
 
     /** Returns how much of {@link #limitBytes} is in use, as far as this node knows. It can exceed that limit. */
     public long usedBytes() {
-        return engine.client().callLocked(engine.client().state()::usedBytes);
+        return engine.usedBytes();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.Limits;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
@@ -40,6 +41,10 @@ import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.queue.TimedReleases;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.NodeViews;
+import io.zab.recipes.internal.view.OverviewViews;
+import io.zab.recipes.internal.view.Query;
 import io.zab.recipes.internal.work.WorkGroups;
 import io.zab.recipes.internal.work.WorkState;
 import io.zab.recipes.job.JobControl;
@@ -59,6 +64,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -79,6 +86,8 @@ public final class Engine {
     private final ConfigHandle config;
     private final ShadowedNames names;
     private final WorkGroups groups;
+    private final LatchState latchState;
+    private final ConfigState configState;
     private final Latches latches;
     private final JobState jobState;
     private final Jobs jobs;
@@ -86,15 +95,15 @@ public final class Engine {
 
     public Engine(RecipeHost host) {
         ReplicatedState state = new ReplicatedState();
-        client = new RecipeClient(state, host);
+        client = new RecipeClient(
+                state, host, Objects.requireNonNullElseGet(host.remoteViews(), () -> new NodeViews(this, state)));
         locks = state.add(new LockState(state));
         queues = state.add(new QueueState(state, new DeadLetterLog(client)));
-        ConfigState keys = state.add(new ConfigState(state));
-        config = new ConfigHandle(client, keys);
-        client.observe(new LockKeySweeper(client, keys, locks));
+configState = state.add(new ConfigState(state)); config = new ConfigHandle(client, configState); client.observe(new LockKeySweeper(client, configState, locks));
         work = state.add(new WorkState(state));
         counters = state.add(new CounterState(state));
-        latches = new Latches(client, state.add(new LatchState(state)));
+        latchState = state.add(new LatchState(state));
+        latches = new Latches(client, latchState);
         barriers = state.add(new BarrierState(state));
         candidates = new Candidates(client);
         groups = new WorkGroups(client, work);
@@ -141,6 +150,47 @@ public final class Engine {
 
     public JobState jobState() {
         return jobState;
+    }
+
+    public CounterState counterState() {
+        return counters;
+    }
+
+    public LatchState latchState() {
+        return latchState;
+    }
+
+    public ConfigState configState() {
+        return configState;
+    }
+
+    /** See {@link RecipeClient#isRemote}. */
+    public boolean isRemote() {
+        return client.isRemote();
+    }
+
+    public long limitBytes() { Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO); return limit.isEmpty() ? Limits.TOTAL_BYTES : limit.amount(); }
+
+public long usedBytes() {
+        return client.views().recent(new Query.UsedBytes(), Duration.ZERO).amount();
+    }
+
+    /**
+     * Returns the overview on a node or a client. A client that has had no answer yet returns an empty one.
+     *
+     * @param listed null for all names
+     */
+    public Overview overviewOf(Namespace namespace, @Nullable Set<String> listed) {
+        Answer fetched = isRemote()
+                ? client.views()
+                        .recent(
+                                new Query.Summary(
+                                        namespace.prefix(),
+                                        Optional.ofNullable(listed).map(List::copyOf)),
+                                Duration.ZERO)
+                : Answer.NONE;
+        return OverviewViews.join(fetched, namespace)
+                .orElseGet(() -> overview(namespace, name -> listed == null || listed.contains(name)));
     }
 
     public Overview overview(Predicate<String> listed) {

@@ -58,7 +58,7 @@ final class OverviewReader {
         synchronized (engine.client()) {
             requests = engine.lockState().requests();
             Sessions sessions = engine.client().state().sessions();
-            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), PeerId.of(session.peer())));
+            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Sessions.label(session.peer())));
             QueueState queues = engine.queueState();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
             jobTotals = reader.addJobs(engine.jobState());
@@ -130,7 +130,7 @@ final class OverviewReader {
         for (PersistentMap.Node<String, JobRow> row : state.jobs()) {
             JobRow job = row.value();
             if (job.current().exists()) {
-                running.merge(PeerId.of(job.current().peer()), 1, Integer::sum);
+                running.merge(Sessions.label(job.current().peer()), 1, Integer::sum);
             }
             paused += job.agenda().paused() ? 1 : 0;
             for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) {

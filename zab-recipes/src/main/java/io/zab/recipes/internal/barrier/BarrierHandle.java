@@ -47,7 +47,7 @@ public final class BarrierHandle implements Barrier {
 
         @Override
         protected void check() {
-            long generation = barriers.generationOf(claimId());
+            long generation = client.views().claim(claimId()).token();
             if (generation != 0 && decide()) {
                 client.claims().withdraw(this, Outbox.Waiter.NONE);
                 future.decide(() -> future.complete(OptionalLong.of(generation)));

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.view.View;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,12 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
         state.reserveFor(arrivals);
     }
 
-    long generationOf(ClaimId claim) {
+    @Override
+    public View.Grant viewOf(ClaimId claim) {
+        return new View.Grant(claim, generationOf(claim), false);
+    }
+
+    private long generationOf(ClaimId claim) {
         return arrivals.require(claim).generation();
     }
 
@@ -62,7 +68,7 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
     }
 
     private void leave(ClaimId claim) {
-        if (arrivals.get(claim) != null && isWaiting(claim)) {
+        if (state.mayUse(claim) && arrivals.get(claim) != null && isWaiting(claim)) {
             endClaim(claim, false);
         }
     }

@@ -5,7 +5,10 @@ import io.zab.recipes.internal.state.Applications;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.NameOrigins;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +42,8 @@ final class Announcer implements StateListener {
                     : applications.encode(announce);
             client.outbox().send(record, failure -> {
                 if (failure == null) {
-                    Refusal refusal = applications.checkNamespace(session);
-                    if (refusal != null) {
-                        LOG.error("This node gets no locks, messages, work or jobs for now: {}", refusal.message());
-                    }
+                    client.views()
+                            .fetch(new Query.NamespaceConflict(session, client.application()), Announcer::logConflict);
                     client.claims().flush();
                 }
             });
@@ -50,13 +51,18 @@ final class Announcer implements StateListener {
         return false;
     }
 
+    private static void logConflict(@Nullable Object result, @Nullable Throwable failure) {
+        Refusal refusal = result instanceof Answer answer ? answer.refusal() : null;
+        if (refusal != null) {
+            LOG.error("This node gets no locks, messages, work or jobs for now: {}", refusal.message());
+        }
+    }
+
     /** Returns whether the session needs an announcement that has not been applied. */
     boolean isMissing(long session) {
         return client.application().isNamed()
                 && client.isActive(Feature.APPLICATIONS)
-                && (client.isActive(Feature.LAPSING_OWNERS)
-                        ? client.state().origins().of(session) == null
-                        : !client.state().applications().of(session).isNamed());
+                && !client.views().isAnnounced(session, client.isActive(Feature.LAPSING_OWNERS));
     }
 
     /** Covers a session that is older than the active version. */

@@ -151,7 +151,7 @@ public final class Claims {
                     failure instanceof OutcomeUnknownException
                             ? new NodeClosedException("Not granted: the node has stopped")
                             : failure);
-        } else if (Refusal.SESSION_SUSPECTED.equals(result)) {
+        } else if (result instanceof Refusal suspected && suspected.cause() == Refusal.Cause.SESSION_SUSPECTED) {
             resubmit(claim);
         } else if (Boolean.FALSE.equals(result) && mayHaveOvertakenRelease(claim)) {
             client.scheduler().after(Outbox.RETRY_NANOS, () -> {
@@ -177,7 +177,7 @@ public final class Claims {
     }
 
     void refreshChanged() {
-        for (ClaimId id : client.state().changedClaims()) {
+        for (ClaimId id : client.views().changedClaims()) {
             Claim claim = sent.get(id);
             if (claim != null) {
                 refresh(claim);
@@ -190,7 +190,7 @@ public final class Claims {
     }
 
     private void refresh(Claim claim) {
-        if (client.state().hasClaim(claim.id)) {
+        if (client.views().hasClaim(claim.id)) {
             claim.applied = true;
             claim.refresh();
         } else if (claim.applied) {

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.MountHost;
+import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.Timers;
@@ -32,6 +33,7 @@ final class LeaderDuties {
     /** The follower timeouts that observers get to find a new leader. Only a connected one can hold a version back. */
     private static final int RECONNECT_TIMEOUTS = 3;
 
+    private static final long SERVER_LOST_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long IDLE_PATROL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -47,6 +49,7 @@ final class LeaderDuties {
         final Set<Integer> toSuspect = new TreeSet<>();
         final Set<Integer> suspecting = new TreeSet<>();
         final Set<Integer> releasing = new TreeSet<>();
+        final Map<Integer, Long> serverSeenAt = new TreeMap<>();
         boolean ticking;
         /** When the last tick was proposed; or applied, if it left timers for the next one. */
         long tickedAt;
@@ -248,12 +251,18 @@ final class LeaderDuties {
         upgrade(current);
         releaseGone(current);
         int self = client.settings().self().value();
-        for (Sessions.Session session :
-                client.state().sessions().matching(each -> !each.isSuspected() && each.peer() != self)) {
-            if (!current.suspecting.contains(session.peer()) && !client.host().isReachable(session.peer())) {
-                current.toSuspect.add(session.peer());
+        Set<Integer> watched = new TreeSet<>();
+        for (Sessions.Session session : client.state().sessions().matching(each -> !each.isSuspected())) {
+            watched.add(client.state().clients().nodeOf(session.peer()));
+        }
+        for (int peer : watched) {
+            if (peer != self
+                    && !current.suspecting.contains(peer)
+                    && !client.host().isReachable(peer)) {
+                current.toSuspect.add(peer);
             }
         }
+        detachFromLostServers(current, self);
         if (client.host().isActive()) {
             List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
         }
@@ -266,6 +275,21 @@ final class LeaderDuties {
                 ? IDLE_PATROL_NANOS
                 : client.settings().timeouts().heartbeat().toNanos();
         client.scheduler().after(gap, () -> patrol(current));
+    }
+
+    /** A server detaches its own clients. This frees the rows of those that ended together with their server. */
+    private void detachFromLostServers(Term current, int self) {
+        Clients clients = client.state().clients();
+        long now = client.scheduler().now();
+        current.serverSeenAt.keySet().retainAll(clients.servers());
+        for (int server : clients.servers()) {
+            if (server == self || client.host().isReachable(server)) {
+                current.serverSeenAt.remove(server);
+            } else if (now - current.serverSeenAt.computeIfAbsent(server, any -> now) >= SERVER_LOST_NANOS) {
+                current.serverSeenAt.remove(server);
+                propose(clients.encode(new Clients.Command.DetachAll(server)), (result, failure) -> {});
+            }
+        }
     }
 
     private void proposeSuspicion(Term current, int peer) {

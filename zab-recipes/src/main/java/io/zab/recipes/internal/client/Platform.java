@@ -1,6 +1,8 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.concurrent.StageExecutor;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The clocks and threads of a process that uses the recipes. No method may call back. */
 public interface Platform {
@@ -39,5 +41,14 @@ public interface Platform {
     /** Returns whether a task may wait for a record. It may not if one thread simulates the whole cluster. */
     default boolean allowsBlocking() {
         return false;
+    }
+
+    /** Waits for the latch, if {@link #allowsBlocking} permits that. An interrupt ends the wait and stays set. */
+    default void await(CountDownLatch latch, long nanos) {
+        try {
+            var unused = allowsBlocking() && latch.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -10,11 +10,13 @@ import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Application;
 import io.zab.recipes.internal.state.Feature;
-import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.NameOrigins.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.Views;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ public final class RecipeClient {
 
     private final ReplicatedState state;
     private final RecipeHost host;
+    private final Views views;
     private final Scheduler scheduler;
     private final HeapMonitor heap;
     private final SessionKeeper session = new SessionKeeper(this);
@@ -68,8 +71,9 @@ public final class RecipeClient {
     private volatile UnaryOperator<Refusal> explainer = UnaryOperator.identity();
     private int managedTasks;
 
-    public RecipeClient(ReplicatedState state, RecipeHost host) {
+    public RecipeClient(ReplicatedState state, RecipeHost host, Views views) {
         this.state = state;
+        this.views = views;
         this.host = host;
         this.scheduler = new Scheduler(host);
         this.heap = new HeapMonitor(this, state);
@@ -101,10 +105,15 @@ public final class RecipeClient {
     public synchronized Object apply(byte[] record, Transaction transaction) {
         Object result = state.apply(record, transaction);
         leader.afterChange(false);
+        afterRecord();
+        return result;
+    }
+
+    /** The views have changed by one record. The caller holds the monitor. */
+    public void afterRecord() {
         session.refresh();
         claims.refreshChanged();
         observers.forEach(StateListener::afterRecord);
-        return result;
     }
 
     public synchronized Snapshot snapshot() {
@@ -133,10 +142,15 @@ public final class RecipeClient {
         synchronized (this) {
             install.run();
             leader.afterChange(true);
-            session.refresh();
-            claims.refreshAll();
-            observers.forEach(StateListener::afterRestore);
+            afterRestore();
         }
+    }
+
+    /** All views have been replaced. The caller holds the monitor. */
+    public void afterRestore() {
+        session.refresh();
+        claims.refreshAll();
+        observers.forEach(StateListener::afterRestore);
     }
 
     /**
@@ -230,7 +244,7 @@ public final class RecipeClient {
         return operation(completion -> proposeOrWait(record, completion), mapping);
     }
 
-    /** Reads linearizably. The reader runs under the monitor, and returns the result or a {@link Refusal}. */
+    /** Reads a node's state linearizably. The reader runs under the monitor, and returns a result or a {@link Refusal}. */
     public <T> CompletableFuture<T> read(Supplier<Object> reader, Function<Object, T> mapping) {
         return operation(
                 completion -> host.readBarrier(
@@ -240,15 +254,28 @@ public final class RecipeClient {
                 mapping);
     }
 
-    /** Like {@link #read(Supplier, Function)}, for a result that must belong to a name of this kind. */
-    @SuppressWarnings("unchecked") // The value comes from the reader.
-    public <T> CompletableFuture<T> read(Kind kind, String name, Supplier<T> reader) {
-        return read(
-                () -> {
-                    Refusal conflict = state.checkName(kind, name);
-                    return conflict != null ? conflict : reader.get();
-                },
-                value -> (T) value);
+    /** Reads linearizably, on a node or a client. */
+    public <T> CompletableFuture<T> query(Query query, Function<Answer, T> mapping) {
+        return operation(
+                completion -> views.read(
+                        query,
+                        MountHost.Lane.DIRECT_WAITING,
+                        settings().proposeTimeout(),
+                        onAnswer(completion, answer -> completion.complete(answer, null))),
+                answer -> mapping.apply((Answer) answer));
+    }
+
+    /** Returns the completion of a query, which passes a failure or a refusal on to the operation. */
+    public static RecipeHost.Completion onAnswer(RecipeHost.Completion operation, Consumer<Answer> then) {
+        return (result, failure) -> {
+            if (!(result instanceof Answer answer)) {
+                operation.complete(null, failure);
+            } else if (answer.refusal() != null) {
+                operation.complete(answer.refusal(), null);
+            } else {
+                then.accept(answer);
+            }
+        };
     }
 
     /**
@@ -387,6 +414,16 @@ public final class RecipeClient {
         }
     }
 
+    public Views views() {
+        return views;
+    }
+
+    /** Returns whether this process is a client of a server. Any thread. */
+    public boolean isRemote() {
+        return host.remoteViews() != null;
+    }
+
+    /** On a client it stays empty, and only encodes commands. Handles read the {@link #views}. */
     public ReplicatedState state() {
         return state;
     }

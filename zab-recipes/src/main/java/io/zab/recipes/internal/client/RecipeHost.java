@@ -4,6 +4,7 @@ import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.view.Views;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +40,16 @@ public interface RecipeHost extends Platform {
             Duration proposeTimeout,
             IntSupplier payloadBytesMax) {}
 
+
     /** Returns the maximum heap; {@link Long#MAX_VALUE} if it has no limit. Any thread. */
     default long heapBytes() {
         return Long.MAX_VALUE;
+}
+
+    /** Returns the views of a client; null on a node. */
+    default @Nullable Views remoteViews() {
+        return null;
+
     }
 
     /** Returns the ids of the voters, as far as this node knows. */

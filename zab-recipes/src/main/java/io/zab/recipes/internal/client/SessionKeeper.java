@@ -63,8 +63,7 @@ public final class SessionKeeper {
     /** Returns the lease if the session is valid and not suspected; else null. */
     public @Nullable Lease usableLease() {
         Lease lease = current == null ? null : current.lease;
-        Sessions.Session session =
-                lease == null ? null : client.state().sessions().get(lease.session());
+        Sessions.Session session = lease == null ? null : client.views().session(lease.session());
         return lease != null && session != null && !session.isSuspected() && lease.isValid() ? lease : null;
     }
 
@@ -77,7 +76,7 @@ public final class SessionKeeper {
     String describeMissing() {
         String notReady = client.host().notReadyReason();
         if (notReady != null) {
-            return "the node is not ready: " + notReady;
+            return (client.isRemote() ? "the client" : "the node") + " is not ready: " + notReady;
         }
         return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
     }
@@ -113,12 +112,14 @@ public final class SessionKeeper {
         if (attempt == null || (attempt.id == 0 && !findOpened(attempt))) {
             return;
         }
-        Sessions.Session session = client.state().sessions().get(attempt.id);
+        Sessions.Session session = client.views().session(attempt.id);
         if (attempt.lease != null && !attempt.lease.isValid()) {
             lapse(
                     attempt,
                     "it could not be renewed for " + client.settings().lease().toMillis()
-                            + " ms, because this node was paused, had no quorum or did not apply transactions");
+                            + (client.isRemote()
+                                    ? " ms, because this process was paused or reached no server with a quorum"
+                                    : " ms, because this node was paused, had no quorum or did not apply transactions"));
         } else if (client.host().isSuspended()) {
             // A wrong state could grant what another node holds.
             lapse(attempt, "the node is out of service until its state is repaired");
@@ -135,10 +136,9 @@ public final class SessionKeeper {
     }
 
     private boolean findOpened(Attempt attempt) {
-        int self = client.settings().self().value();
-        List<Sessions.Session> own = client.state()
-                .sessions()
-                .matching(session -> session.peer() == self && session.nonce() == attempt.nonce);
+        List<Sessions.Session> own = client.views().ownSessions().stream()
+                .filter(session -> session.nonce() == attempt.nonce)
+                .toList();
         if (own.isEmpty()) {
             return false;
         }
@@ -183,7 +183,7 @@ public final class SessionKeeper {
                 return;
             }
             lastFailure = failure;
-            Sessions.Session session = client.state().sessions().get(attempt.id);
+            Sessions.Session session = client.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
                 extend(attempt, began);
             }
@@ -227,6 +227,13 @@ public final class SessionKeeper {
             SessionLostException lost = new SessionLostException(text);
             client.claims().failAll(lost);
             client.outbox().failWaiters(lost);
+        }
+    }
+
+    /** Ends the lease at once, and opens a new session. */
+    public void abandon(String why) {
+        if (current != null) {
+            lapse(current, why);
         }
     }
 

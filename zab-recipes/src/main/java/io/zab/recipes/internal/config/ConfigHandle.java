@@ -20,6 +20,9 @@ import io.zab.recipes.internal.client.SessionTask;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration store of one node. Any thread. */
 public final class ConfigHandle implements ConfigStore {
+    /** A setting cannot be closed, so all settings of a key share one subscription that never ends. */
+    private static final Runnable KEEP_FOLLOWING = () -> {};
+
     private final RecipeClient client;
     private final ConfigState store;
     private final Watches watches;
@@ -49,7 +55,7 @@ public final class ConfigHandle implements ConfigStore {
 
     @Override
     public CompletableFuture<Optional<Entry>> get(String key) {
-        return read(Checks.name("key", key), view -> view.get(key));
+        return read(Checks.name("key", key), new Query.Versions(key, 1), view -> view.get(key));
     }
 
     @Override
@@ -57,6 +63,14 @@ public final class ConfigHandle implements ConfigStore {
         Refusal refusal = Checks.name("key", key);
         if (refusal != null || client.isClosed()) {
             return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
+        }
+        if (client.isRemote()) {
+            return client.operation(
+                    completion -> client.runLocked(() -> client.views()
+                            .fetch(
+                                    new Query.Versions(key, 1),
+                                    RecipeClient.onAnswer(completion, answer -> completion.complete(answer, null)))),
+                    answer -> ConfigViews.excerpt((Answer) answer).get(key));
         }
         return client.host().isSuspended()
                 ? ZabFuture.failed(RecipeClient.suspendedException())
@@ -67,17 +81,24 @@ public final class ConfigHandle implements ConfigStore {
     public CompletableFuture<List<Entry>> list(String prefix, String afterKey, int max) {
         Objects.requireNonNull(prefix, "prefix");
         Objects.requireNonNull(afterKey, "afterKey");
-        return read(Checks.range("max", max, 1, Limits.PAGE_ENTRIES), view -> view.list(prefix, afterKey, max));
+        return read(
+                Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
+                new Query.Entries(prefix, afterKey, max),
+                view -> view.list(prefix, afterKey, max));
     }
 
     @Override
     public CompletableFuture<List<Entry>> history(String key) {
-        return read(Checks.name("key", key), view -> view.history(key));
+        return read(Checks.name("key", key), new Query.Versions(key, Limits.KEY_VERSIONS), view -> view.history(key));
     }
 
-    <T> CompletableFuture<T> read(@Nullable Refusal refusal, Function<ConfigView, T> reader) {
-        return refusal != null
-                ? ZabFuture.failed(refusal.toException())
+    /** @param query selects what the reader needs. A node reads its whole store instead, without the monitor */
+    <T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        return client.isRemote()
+                ? client.query(query, answer -> reader.apply(ConfigViews.excerpt(answer)))
                 : client.read(store::view, view -> reader.apply((ConfigView) view));
     }
 
@@ -174,6 +195,9 @@ public final class ConfigHandle implements ConfigStore {
     @Override
     public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
         Checks.require(Checks.name("key", key));
+        if (client.isRemote()) {
+            client.runLocked(() -> client.views().follow(new Query.Versions(key, Limits.KEY_VERSIONS), KEEP_FOLLOWING));
+        }
         return new LiveSetting<>(this, firstReads, key, codec, defaultValue);
     }
 
@@ -189,7 +213,21 @@ public final class ConfigHandle implements ConfigStore {
         return client.host().isSuspended();
     }
 
-    ConfigView localView() {
+    /** Returns the versions of a setting's key, newest first. */
+    List<Version> versionsOfSetting(String key) {
+        if (client.isRemote()) {
+            Answer answer =
+                    client.callLocked(() -> client.views().followed(new Query.Versions(key, Limits.KEY_VERSIONS)));
+            List<Version> versions = answer.all(View.KeyVersion.class)
+                    .map(View.KeyVersion::version)
+                    .toList();
+            return versions.isEmpty() ? List.of(Version.ABSENT) : versions;
+        }
+        KeyHistory history = localView().keys().get(key);
+        return history == null ? List.of(Version.ABSENT) : history.versions();
+    }
+
+    private ConfigView localView() {
         return client.callLocked(store::view);
     }
 

@@ -104,8 +104,7 @@ final class LiveSetting<T> implements Setting<T> {
 
     private State<T> current() {
         State<T> known = cached;
-        KeyHistory history = store.localView().keys().get(key);
-        List<Version> versions = history == null ? List.of(Version.ABSENT) : history.versions();
+        List<Version> versions = store.versionsOfSetting(key);
         if (store.isSuspended() || versions.get(0).equals(known.version())) {
             return known;
         }

@@ -13,6 +13,7 @@ import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.namespace.ShadowedNames;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.view.Query;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,7 +61,10 @@ public final class NamespacedConfig implements ConfigStore {
     @Override
     public CompletableFuture<Optional<Entry>> get(String key) {
         String full = full(key);
-        return store.read(Checks.name("key", full), view -> view.get(full).map(this::local));
+        return store.read(
+                Checks.name("key", full),
+                new Query.Versions(full, 1),
+                view -> view.get(full).map(this::local));
     }
 
     @Override
@@ -73,13 +77,18 @@ public final class NamespacedConfig implements ConfigStore {
         String start = fullPrefix(prefix);
         String after = namespace.prefix().concat(afterKey);
         return store.read(
-                Checks.range("max", max, 1, Limits.PAGE_ENTRIES), view -> local(view.list(start, after, max)));
+                Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
+                new Query.Entries(start, after, max),
+                view -> local(view.list(start, after, max)));
     }
 
     @Override
     public CompletableFuture<List<Entry>> history(String key) {
         String full = full(key);
-        return store.read(Checks.name("key", full), view -> local(view.history(full)));
+        return store.read(
+                Checks.name("key", full),
+                new Query.Versions(full, Limits.KEY_VERSIONS),
+                view -> local(view.history(full)));
     }
 
     @Override

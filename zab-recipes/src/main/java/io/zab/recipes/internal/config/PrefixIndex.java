@@ -7,19 +7,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Finds the values whose prefix a key starts with, without visiting the other prefixes. Not thread-safe. */
-final class PrefixIndex<T> {
+public final class PrefixIndex<T> {
     /** No set is empty. */
     private final TreeMap<String, Set<T>> values = new TreeMap<>();
 
-    void add(String prefix, T value) {
+    public void add(String prefix, T value) {
         values.computeIfAbsent(prefix, any -> new LinkedHashSet<>()).add(value);
     }
 
-    void remove(String prefix, T value) {
+    public void remove(String prefix, T value) {
         values.computeIfPresent(prefix, (any, set) -> set.remove(value) && set.isEmpty() ? null : set);
     }
 
-    Set<T> get(String prefix) {
+    public Set<T> get(String prefix) {
         return values.getOrDefault(prefix, Set.of());
     }
 
@@ -34,7 +34,7 @@ final class PrefixIndex<T> {
      * a prefix of that string, if the string sorts before the key. So each look-up shortens the part of the key that
      * can still match.
      */
-    void collectPrefixesOf(String key, Set<String> into) {
+    public void collectPrefixesOf(String key, Set<String> into) {
         String candidate = values.floorKey(key);
         while (candidate != null) {
             int common = commonLength(candidate, key);

@@ -124,7 +124,8 @@ final class Registrations implements StateListener {
 
         private void retry(Throwable failure) {
             writing = false;
-            if (!isWritten() && failure instanceof PayloadTooLargeException) {
+            if (!isWritten()
+                    && (failure instanceof PayloadTooLargeException || failure instanceof IllegalArgumentException)) {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
             } else if (!client.isClosed()) {

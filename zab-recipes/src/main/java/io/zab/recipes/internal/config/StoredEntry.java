@@ -4,6 +4,8 @@ import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -18,6 +20,10 @@ final class StoredEntry implements Entry {
     StoredEntry(String key, Version version) {
         this.key = key;
         this.version = version;
+    }
+
+    View.KeyVersion view() {
+        return new View.KeyVersion(key, version);
     }
 
     StoredEntry withKey(String other) {
@@ -53,7 +59,7 @@ final class StoredEntry implements Entry {
 
     @Override
     public PeerId author() {
-        return PeerId.of(version.author());
+        return Sessions.label(version.author());
     }
 
     @Override

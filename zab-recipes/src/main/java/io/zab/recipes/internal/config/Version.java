@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param session the owner of an ephemeral key; else 0
  * @param registration the registration that wrote it, unique within its author; else 0
  */
-record Version(
+public record Version(
         boolean present, byte[] value, long revision, int author, long timeMillis, long session, long registration) {
     static final Version ABSENT = deletion(0);
 

@@ -10,6 +10,9 @@ import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -50,8 +53,9 @@ final class Watches implements StateListener {
                 Objects.requireNonNull(prefix, "prefix"), afterRevision, Objects.requireNonNull(watcher, "watcher"));
         synchronized (client) {
             client.requireOpen();
+            client.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
             cursors.add(prefix, cursor);
-            if (afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
+            if (client.isRemote() || afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
                 cursor.awaitCurrentState();
             } else {
                 cursor.begin();
@@ -68,13 +72,13 @@ final class Watches implements StateListener {
             collectPrefixes(changed, prefixes);
             notifyCursors(prefixes);
         }
-        checked = client.state().zxid();
+        checked = client.views().zxid();
     }
 
     @Override
     public void afterRestore() {
         ConfigView view = store.view();
-        if (checked < view.trimmedThrough() || client.host().isSuspended()) {
+        if (checked < view.trimmedThrough() || client.host().isSuspended() || client.isRemote()) {
             cursors.all().forEach(Cursor::onChange);
         } else {
             Set<String> prefixes = new LinkedHashSet<>();
@@ -84,7 +88,7 @@ final class Watches implements StateListener {
             }
             notifyCursors(prefixes);
         }
-        checked = view.revision();
+        checked = client.views().zxid();
     }
 
     private void collectPrefixes(ConfigView.Revision changed, Set<String> into) {
@@ -106,6 +110,12 @@ final class Watches implements StateListener {
     private final class Cursor implements Watch {
         private final String prefix;
         private final Watcher watcher;
+
+        /** A client's views still have the zxid of the record before the change. */
+        private final Runnable onServerChange = () -> {
+            checked = client.views().zxid();
+            onChange();
+        };
         /**
          * Guards the next three fields, so that {@link #close} either precedes a call and prevents it, or follows it
          * and counts it. No other lock is taken under it.
@@ -176,7 +186,7 @@ final class Watches implements StateListener {
                 synchronized (position) {
                     idle = !closed;
                 }
-            } else if (caughtUp ? moveTo(changedAfter) : !isClosed()) {
+            } else if (caughtUp ? moveTo(Math.max(changedAfter, revision())) : !isClosed()) {
                 dispatchTurn();
             }
         }
@@ -186,12 +196,36 @@ final class Watches implements StateListener {
                 awaitCurrentState();
                 return;
             }
-            ConfigView view = store.view();
             changedAfter = UNCHANGED;
+            if (client.isRemote()) {
+                fetchTurn();
+            } else {
+                dispatchTurn(store.view(), true);
+            }
+        }
+
+        private void fetchTurn() {
+            client.views().fetch(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
+                if (!(result instanceof Answer answer)) {
+                    client.scheduler().after(RETRY_NANOS, () -> proceed(false));
+                    return;
+                }
+                // The server has refused the prefix if the answer has no position. The subscription logs that.
+                answer.first(View.WatchPosition.class)
+                        .ifPresentOrElse(
+                                reached -> {
+                                    needsReset = reached.reset();
+                                    dispatchTurn(ConfigViews.excerpt(answer), !reached.more());
+                                },
+                                this::close);
+            });
+        }
+
+        private void dispatchTurn(ConfigView view, boolean isLatest) {
             client.host().dispatch(() -> {
                 boolean caughtUp = false;
                 try {
-                    caughtUp = deliver(view);
+                    caughtUp = deliver(view) && isLatest;
                 } finally {
                     synchronized (client) {
                         proceed(caughtUp);
@@ -285,6 +319,7 @@ final class Watches implements StateListener {
             }
             synchronized (client) {
                 cursors.remove(prefix, this);
+                client.views().unfollow(new Query.Prefix(prefix), onServerChange);
             }
         }
     }

@@ -3,7 +3,8 @@ package io.zab.recipes.internal.counter;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
 import java.util.concurrent.CompletableFuture;
 
 /** One counter. Any thread. */
@@ -21,7 +22,7 @@ public final class CounterHandle implements Counter {
 
     @Override
     public CompletableFuture<Long> get() {
-        return client.read(Kind.COUNTER, name, () -> counters.valueOf(name));
+        return client.query(new Query.CounterValue(name), Answer::amount);
     }
 
     @Override

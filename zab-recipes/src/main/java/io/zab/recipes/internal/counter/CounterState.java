@@ -32,7 +32,7 @@ public final class CounterState extends RecipeState<CounterState.Command> {
         super(state, 6, Codec.records(Command.class));
     }
 
-    long valueOf(String name) {
+    public long valueOf(String name) {
         Long value = counters.get(name);
         return value == null ? 0 : value;
     }

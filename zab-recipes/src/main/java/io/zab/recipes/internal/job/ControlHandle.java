@@ -7,9 +7,12 @@ import io.zab.recipes.internal.job.JobCommand.Action;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Feature;
-import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -36,13 +39,16 @@ public class ControlHandle implements JobControl {
     @SuppressWarnings("unchecked") // The action completes with such an optional.
     public CompletableFuture<Optional<JobStatus>> status() {
         return afterRead(
-                completion -> completion.complete(Optional.ofNullable(jobs.state.status(name, namespace)), null),
-                status -> (Optional<JobStatus>) status);
+                (status, completion) -> completion.complete(status, null), status -> (Optional<JobStatus>) status);
     }
 
     @Override
     public Optional<JobStatus> localStatus() {
-        return client.callLocked(() -> Optional.ofNullable(jobs.state.status(name, namespace)));
+        return statusIn(client.views().recent(new Query.JobInfo(name), Duration.ZERO));
+    }
+
+    private Optional<JobStatus> statusIn(Answer answer) {
+        return answer.first(View.JobInfo.class).map(info -> JobViews.status(info, namespace));
     }
 
     @Override
@@ -69,15 +75,18 @@ public class ControlHandle implements JobControl {
     public CompletableFuture<Boolean> forceRelease(long token) {
         byte[] record = jobs.state.encode(new JobCommand.Revoke(name, token));
         return afterRead(
-                completion -> {
-                    if (jobs.state.job(name) == null) {
+                (status, completion) -> {
+                    if (status.isEmpty()) {
                         completion.complete(JobState.unknown(name), null);
-                    } else if (!jobs.state.isInProgress(name, token)) {
+                    } else if (status.get()
+                            .currentRun()
+                            .filter(run -> run.token() == token)
+                            .isEmpty()) {
                         completion.complete(false, null);
                     } else {
                         propose(record, (result, failure) -> {
                             if (Boolean.TRUE.equals(result)) {
-                                ForcedRelease.await(jobs, name, token, completion);
+                                jobs.releases.await(JobState.named(name), new Query.RunExpiry(name, token), completion);
                             } else {
                                 completion.complete(result, failure);
                             }
@@ -90,14 +99,14 @@ public class ControlHandle implements JobControl {
     /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
     final CompletableFuture<Void> control(Action action, boolean mustExist) {
         return afterRead(
-                completion -> {
-                    if (mustExist && jobs.state.job(name) == null) {
+                (status, completion) -> {
+                    if (mustExist && status.isEmpty()) {
                         completion.complete(JobState.unknown(name), null);
                     } else {
                         // The job may be removed before the record is applied.
                         boolean guarded = mustExist
                                 && action == Action.PAUSE
-                                && client.state().has(Feature.PAUSE_EXISTING);
+                                && (client.isRemote() || client.state().has(Feature.PAUSE_EXISTING));
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
                         propose(jobs.state.encode(command), completion);
                     }
@@ -117,23 +126,37 @@ public class ControlHandle implements JobControl {
         });
     }
 
-    /** Returns why this handle may not use the job. One that only names the job may always use it. */
+    /** Returns null for a handle that only names the job, which may always use it. */
     @Nullable
-    Refusal checkOwner() {
+    Query ownerQuery() {
         return null;
     }
 
-    private void actIfOwner(Consumer<RecipeHost.Completion> action, RecipeHost.Completion completion) {
-        Refusal refusal = checkOwner();
-        if (refusal == null) {
-            action.accept(completion);
+    private interface StatusAction {
+        void accept(Optional<JobStatus> status, RecipeHost.Completion completion);
+    }
+
+    private void actIfOwner(StatusAction action, RecipeHost.Completion completion) {
+        Runnable act =
+                () -> fetch(new Query.JobInfo(name), completion, job -> action.accept(statusIn(job), completion));
+        Query owner = ownerQuery();
+        if (owner == null) {
+            act.run();
         } else {
-            completion.complete(refusal, null);
+            fetch(
+                    owner,
+                    completion,
+                    answer -> answer.first(View.ForeignOwner.class)
+                            .ifPresentOrElse(other -> completion.complete(other.refusal(), null), act));
         }
     }
 
+    private void fetch(Query query, RecipeHost.Completion completion, Consumer<Answer> then) {
+        client.views().fetch(query, RecipeClient.onAnswer(completion, then));
+    }
+
     /** Runs the action under the monitor, once the state is current. */
-    private <T> CompletableFuture<T> afterRead(Consumer<RecipeHost.Completion> action, Function<Object, T> mapping) {
+    private <T> CompletableFuture<T> afterRead(StatusAction action, Function<Object, T> mapping) {
         return client.operation(
                 completion -> {
                     long until = client.scheduler().now()

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.job;
 import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Query;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
@@ -32,8 +32,8 @@ public final class JobHandle extends ControlHandle implements Job {
 
     @Override
     @Nullable
-    Refusal checkOwner() {
-        return jobs.state.checkOwner(name, description, client.application(), client.origin());
+    Query ownerQuery() {
+        return jobs.ownerQuery(name, description);
     }
 
     @Override

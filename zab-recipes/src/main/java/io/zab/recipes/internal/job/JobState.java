@@ -15,6 +15,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.ArrayList;
@@ -113,13 +114,23 @@ public final class JobState extends RecipeState<JobCommand> {
 
     /** Returns the status of the job with this full name, as it is named in the namespace. */
     public @Nullable JobStatus status(String name, Namespace namespace) {
+        View.JobInfo info = info(name);
+        return info == null ? null : JobViews.status(info, namespace);
+    }
+
+    @Override
+    public View.Runner viewOf(ClaimId claim) {
+        return JobViews.runner(this, claim, runners.require(claim).name());
+    }
+
+    public View.@Nullable JobInfo info(String name) {
         JobRow job = jobs.get(name);
         if (job == null) {
             return null;
         }
         SortedSet<PeerId> nodes = new TreeSet<>();
         runnersOf(name).forEach(runner -> nodes.add(state.sessions().peerOf(runner)));
-        return new StatusView(namespace.local(name), job, scheduleInForce(name), nodes);
+        return new View.JobInfo(name, job, scheduleInForce(name), List.copyOf(nodes));
     }
 
     /**
@@ -364,7 +375,7 @@ public final class JobState extends RecipeState<JobCommand> {
         if (!isRevoked(token)) {
             revoked.put(token, name);
             state.timers().start(this, token, expiryNanos(name));
-            state.markChanged(jobs.require(name).current().runner());
+            runnersOf(name).forEach(state::markChanged);
         }
         return true;
     }

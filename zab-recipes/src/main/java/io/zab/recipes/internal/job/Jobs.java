@@ -5,23 +5,28 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.ReleaseWaits;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SharedClock;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +38,18 @@ public final class Jobs implements StateListener, SharedClock {
     /** How long a replaced runner may stay open before that is logged. */
     private static final long REPLACEMENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final Duration OWNER_AGE = Duration.ofMillis(500);
+
+    /** How long the clock keeps running after a client has asked for the time. */
+    private static final long CLIENT_CLOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private record Deferred(List<Runnable> actions, Scheduler.Alarm deadline) {}
 
     final RecipeClient client;
     final JobState state;
     final VoterClock clock;
     final Slots slots;
-    final Set<ForcedRelease> releases = new LinkedHashSet<>();
+    final ReleaseWaits releases;
 
     private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
     private final Set<RunnerClient> neverJoined = new LinkedHashSet<>();
@@ -49,6 +59,7 @@ public final class Jobs implements StateListener, SharedClock {
 
     private long nextWarningAt;
     private boolean clockLent;
+    private Scheduler.@Nullable Alarm clientClockEnd;
 
     public Jobs(RecipeClient client, JobState state) {
         this.client = client;
@@ -56,6 +67,7 @@ public final class Jobs implements StateListener, SharedClock {
         this.slots = new Slots(client.scheduler());
         this.clock = new VoterClock(client, state, () -> all().forEach(RunnerClient::advance));
         client.observe(this);
+        this.releases = new ReleaseWaits(client, "run");
     }
 
     /** Returns the runners that have not left. */
@@ -86,11 +98,21 @@ public final class Jobs implements StateListener, SharedClock {
      */
     public Optional<Refusal> conflictSinceStart() {
         return neverJoined.stream()
-                .filter(runner -> !(state.ownerMayLapse(runner.name, client.origin())
-                        && state.knowsSchedule(runner.name, runner.schedule)))
-                .map(RunnerClient::conflict)
-                .filter(Objects::nonNull)
+                .filter(RunnerClient::isServing)
+                .flatMap(runner -> foreignOwner(runner).stream())
+                .filter(owner -> !(owner.mayLapse() && owner.knowsSchedule()))
+                .map(View.ForeignOwner::refusal)
                 .findFirst();
+    }
+
+    Query ownerQuery(String name, String schedule) {
+        return new Query.JobOwner(name, schedule, client.application(), Optional.ofNullable(client.origin()));
+    }
+
+    Optional<View.ForeignOwner> foreignOwner(RunnerClient runner) {
+        return client.views()
+                .recent(ownerQuery(runner.name, runner.schedule), OWNER_AGE)
+                .first(View.ForeignOwner.class);
     }
 
     /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
@@ -122,7 +144,7 @@ public final class Jobs implements StateListener, SharedClock {
 
     /** Waits for mount version 2. A runner that was refused proposes nothing while the job has the other owner. */
     void whenJoinable(RunnerClient runner, Outbox.Waiter waiter) {
-        Refusal refusal = state.checkOwner(runner.name, runner.schedule, client.application(), client.origin());
+        Refusal refusal = foreignOwner(runner).map(View.ForeignOwner::refusal).orElse(null);
         if (refusal != null && nextConflictErrorAt.containsKey(runner.name)) {
             waiter.done(refusal.toException());
         } else {
@@ -158,8 +180,21 @@ public final class Jobs implements StateListener, SharedClock {
         stopClockIfUnused();
     }
 
+    /** See {@link Query.Time}. */
+    public Answer timeForClient() {
+        if (clientClockEnd != null) {
+            clientClockEnd.cancel();
+        }
+        clientClockEnd = client.scheduler().after(CLIENT_CLOCK_NANOS, () -> {
+            clientClockEnd = null;
+            stopClockIfUnused();
+        });
+        clock.start();
+        return clock.isKnown() ? Answer.of(clock.measured()) : Answer.NONE;
+    }
+
     private void stopClockIfUnused() {
-        if (runners.isEmpty() && !clockLent) {
+        if (runners.isEmpty() && !clockLent && clientClockEnd == null) {
             clock.stop();
         }
     }
@@ -203,18 +238,20 @@ public final class Jobs implements StateListener, SharedClock {
         }
     }
 
-    void warnOfDelay(String name, Throwable cause) {
+    void warnOfDelay(RunnerClient runner, Throwable cause) {
+        String name = runner.name;
+        Optional<View.ForeignOwner> lapsing = foreignOwner(runner).filter(View.ForeignOwner::mayLapse);
         long now = client.scheduler().now();
         if (!(cause instanceof NameConflictException)) {
             warnOfDelay(name, String.valueOf(cause.getMessage()));
-        } else if (!nextConflictErrorAt.containsKey(name) && state.ownerMayLapse(name, client.origin())) {
+        } else if (!nextConflictErrorAt.containsKey(name) && lapsing.isPresent()) {
             // The session of a killed instance outlives it, so this may be no conflict.
             nextConflictErrorAt.put(name, now + 2 * client.settings().lease().toNanos());
             checkDeferredSoon(name);
             LOG.info(
                     "This node stands by for {} until the sessions of application {} have ended",
                     JobState.named(name),
-                    Checks.quote(state.ownerOf(name).name()));
+                    Checks.quote(lapsing.get().owner()));
         } else if (now >= nextConflictErrorAt.getOrDefault(name, now)) {
             nextConflictErrorAt.put(name, now + CONFLICT_GAP_NANOS);
             checkDeferredSoon(name);
@@ -240,7 +277,7 @@ public final class Jobs implements StateListener, SharedClock {
     public void onClose(NodeClosedException closed) {
         all().forEach(RunnerClient::onNodeClosed);
         List.copyOf(deferred.keySet()).forEach(this::runDeferred);
-        List.copyOf(releases).forEach(ForcedRelease::poll);
+
         clock.stop();
     }
 }

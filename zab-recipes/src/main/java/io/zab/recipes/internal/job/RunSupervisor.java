@@ -10,6 +10,8 @@ import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.concurrent.TimeUnit;
@@ -86,21 +88,23 @@ final class RunSupervisor {
     }
 
     /** Begins the job's current run if this runner has just won it, and revokes a run that was released by force. */
-    void follow(JobRow job, ClaimId runner, Lease lease) {
+    void follow(View.Runner view, Lease lease) {
+        JobRow job = view.job();
+        ClaimId runner = view.claim();
         if (watched.exists() && watched.equals(job.past().run()) && job.past().endedAt() == JobRow.NEVER) {
             LOG.warn(
                     "The run of {} with token {} is recorded as interrupted: peer {} stopped or was cut off",
                     JobState.named(name),
                     watched.token(),
-                    watched.peer());
+                    Sessions.label(watched.peer()));
         }
         JobRow.Run current = job.current();
         watched = current;
         if (current.runner().equals(runner) && current.token() != lastToken) {
-            begin(current, lease);
+            begin(current, lease, view.revoked());
         }
         // A snapshot may have skipped from before the revocation to after the run's end.
-        if (active != null && (active.token() != current.token() || state.isRevoked(current.token()))) {
+        if (active != null && (active.token() != current.token() || view.revoked())) {
             revokeRun(active, "it was released by force");
         }
     }
@@ -146,7 +150,7 @@ final class RunSupervisor {
         }
     }
 
-    private void begin(JobRow.Run row, Lease lease) {
+    private void begin(JobRow.Run row, Lease lease, boolean revokedAlready) {
         lastToken = row.token();
         SessionHold hold = new SessionHold(client, lease, row.runner(), 0, row.token(), waiter -> waiter.done(null));
         ActiveRun run = new ActiveRun(name, row, lease, hold);
@@ -159,7 +163,7 @@ final class RunSupervisor {
             alarm = client.scheduler()
                     .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
         });
-        if (state.isRevoked(row.token())) {
+        if (revokedAlready) {
             hold.lose();
         }
         client.beginManagedTask();

@@ -14,11 +14,12 @@ import io.zab.recipes.internal.job.JobCommand.Cause;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -137,7 +138,9 @@ public final class RunnerClient extends Claim implements JobRunner {
     /** Returns the conflict with the job's owner that keeps this runner out, or null. */
     @Nullable
     Refusal conflict() {
-        return !isServing() ? null : jobs.state.checkOwner(name, schedule, client.application(), client.origin());
+        return !isServing()
+                ? null
+                : jobs.foreignOwner(this).map(View.ForeignOwner::refusal).orElse(null);
     }
 
     /** Takes the next step, if one is due. It may be called at any time. */
@@ -197,7 +200,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             if (mode != Mode.SERVING) {
                 endStep(0);
             } else if (failure != null) {
-                jobs.warnOfDelay(name, failure);
+                jobs.warnOfDelay(this, failure);
                 endStep(SLOW_RETRY_NANOS);
             } else {
                 step = Step.JOINING;
@@ -218,7 +221,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             jobs.onJoined(this);
         }
         jobs.clock.start();
-        supervisor.follow(job(), claimId(), lease());
+        supervisor.follow((View.Runner) client.views().claim(claimId()), lease());
         if (step == Step.JOINING) {
             endStep(0);
         } else {
@@ -240,7 +243,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         stopIfNodeClosed();
         supervisor.onClaimEnd(client.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
         if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
-            jobs.warnOfDelay(name, failure);
+            jobs.warnOfDelay(this, failure);
         }
         if (step == Step.JOINING) {
             endStep(SLOW_RETRY_NANOS);
@@ -251,21 +254,24 @@ public final class RunnerClient extends Claim implements JobRunner {
         }
     }
 
-    private JobRow job() {
-        return Objects.requireNonNull(jobs.state.job(name));
+    private boolean isUnchanged(JobRow job) {
+        return client.views().claim(claimId()) instanceof View.Runner view
+                && view.job().revision() == job.revision();
     }
 
     // ---- Starting runs
 
     private void followAgenda() {
-        if (!client.state().hasClaim(claimId())) {
+        if (!(client.views().claim(claimId()) instanceof View.Runner view)) {
             return; // The claim is about to fail.
         }
-        JobRow job = job();
+        JobRow job = view.job();
+        Sessions.Session session = client.views().session(claimId().session());
         if (job.current().exists()
                 || !jobs.clock.isKnown()
-                || !client.state().sessions().isEligible(claimId())
-                || !schedule.equals(jobs.state.scheduleInForce(name))) {
+                || session == null
+                || session.isSuspected()
+                || !schedule.equals(view.scheduleInForce())) {
             return;
         }
         int abandoned = supervisor.abandonedTasks();
@@ -278,7 +284,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         long now = jobs.clock.now();
         long initialWait = initialDelayEnd - client.scheduler().now();
         JobRow.Run last = job.past().run();
-        JobRow.Run givenBack = jobs.state.extension().next(name, job);
+        JobRow.Run givenBack = view.givenBack().orElse(null);
         if (initialWait > 0 && !agenda.triggered()) {
             alarm = client.scheduler().after(initialWait, this::advance);
         } else if (!agenda.paused()
@@ -292,7 +298,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         } else if (agenda.triggered()) {
             startExtraRun(job, Cause.TRIGGER, now);
         } else if (!agenda.paused()) {
-            long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, jobs.state.placeOf(claimId()));
+            long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, view.place());
             long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
             if (wait > 0 && confirmed == job.revision() && confirmedAt <= now && schedule.equals(agenda.schedule())) {
                 alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
@@ -333,7 +339,7 @@ public final class RunnerClient extends Claim implements JobRunner {
                 return;
             }
             client.runLocked(() -> {
-                if (mode != Mode.SERVING || membership != Membership.JOINED || job().revision() != job.revision()) {
+                if (mode != Mode.SERVING || membership != Membership.JOINED || !isUnchanged(job)) {
                     endStep(0);
                 } else {
                     act.accept(decision);
@@ -384,8 +390,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             if (failure == null) {
                 supervisor.setStarting(ClaimId.NONE);
             }
-            JobRow job = jobs.state.job(name);
-            endStep(job != null && job.revision() != basis.revision() ? 0 : RETRY_NANOS);
+            endStep(membership == Membership.JOINED && !isUnchanged(basis) ? 0 : RETRY_NANOS);
         });
     }
 

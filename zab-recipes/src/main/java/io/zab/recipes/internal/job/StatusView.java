@@ -2,6 +2,7 @@ package io.zab.recipes.internal.job;
 
 import io.zab.PeerId;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.job.JobStatus;
 import java.time.Instant;
 import java.util.Collections;
@@ -82,7 +83,7 @@ record StatusView(String name, JobRow job, String schedule, SortedSet<PeerId> no
 
         @Override
         public PeerId node() {
-            return PeerId.of(run.peer());
+            return Sessions.label(run.peer());
         }
 
         @Override

@@ -6,6 +6,8 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +36,7 @@ final class VoterClock {
 
     private static final long JUMP_MILLIS = 1_000;
     private static final long WARN_MILLIS = 5_000;
+    private static final long SERVER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_MIN_MILLIS = TimeUnit.SECONDS.toMillis(2);
     private static final long REPEAT_MAX_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -87,9 +90,13 @@ final class VoterClock {
 
     /** Returns Unix milliseconds. It is this node's own clock if that is right, so that tasks see no early start. */
     long now() {
-        long measured = steadyMillis() + offset;
+        long measured = measured();
         long own = client.host().wallMillis();
         return bounded(Math.abs(own - measured) <= TOLERANCE_MILLIS ? own : measured);
+    }
+
+    long measured() {
+        return steadyMillis() + offset;
     }
 
     private static long bounded(long time) {
@@ -139,7 +146,28 @@ final class VoterClock {
     private void measure() {
         Round begun = new Round(client.settings().processId() + ++rounds, steadyMillis());
         round = begun;
-        ask(begun);
+        if (client.isRemote()) {
+            askServer(begun);
+        } else {
+            ask(begun);
+        }
+    }
+
+    /** A client takes the time that its server has measured. That writes nothing, so it asks often. */
+    private void askServer(Round asked) {
+        long began = steadyMillis();
+        client.views().fetch(new Query.Time(), (result, failure) -> {
+            if (!asked.equals(round)) {
+                return;
+            }
+            if (result instanceof Answer answer && !answer.isEmpty()) {
+                long now = steadyMillis();
+                adopt(asked, List.of(new Sample(bounded(answer.amount()) - now, now - began)), 1);
+                remeasureSoon();
+            } else {
+                client.scheduler().after(SERVER_RETRY_NANOS, () -> askServer(asked));
+            }
+        });
     }
 
     private void ask(Round asked) {
@@ -188,6 +216,11 @@ final class VoterClock {
         if (samples.size() < majority || (needsAll && samples.size() < voters.size())) {
             return false;
         }
+        adopt(ending, samples, majority);
+        return true;
+    }
+
+    private void adopt(Round ending, List<Sample> samples, int majority) {
         // If a majority of the clocks is right, the true time lies between these bounds.
         long earliest = samples.stream().mapToLong(Sample::offset).sorted().toArray()[samples.size() - majority];
         long latest = samples.stream()
@@ -213,7 +246,6 @@ final class VoterClock {
             announcedOffset += change;
             onChange.run();
         }
-        return true;
     }
 
     private void warnIfOwnClockIsWrong() {

@@ -55,13 +55,12 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     }
 
     /** Returns the latch that the last record opened; null if it opened none. */
-    @Nullable
-    String justOpened() {
+    public @Nullable String justOpened() {
         return openedAt == state.zxid() ? opened : null;
     }
 
     /** Returns the number of missing participants, or a {@link Refusal}. */
-    Object remaining(String name, int count) {
+    public Object remaining(String name, int count) {
         Refusal refusal = check(name, count);
         Progress progress = latches.get(name);
         if (refusal != null) {

@@ -3,6 +3,7 @@ package io.zab.recipes.internal.latch;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
@@ -11,6 +12,8 @@ import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
 import io.zab.recipes.latch.Latch;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,7 +52,10 @@ public final class Latches implements StateListener {
 
     @Override
     public void afterRestore() {
-        allWaiters().forEach(Waiter::check);
+        // A client's answers are outdated now, and its new server sends them again.
+        if (!client.isRemote()) {
+            allWaiters().forEach(Waiter::check);
+        }
     }
 
     @Override
@@ -94,7 +100,7 @@ public final class Latches implements StateListener {
 
         @Override
         public CompletableFuture<Integer> remaining() {
-            return client.read(() -> latches.remaining(name, count), Integer.class::cast);
+            return client.query(new Query.Remaining(name, count), answer -> (int) answer.amount());
         }
 
         @Override
@@ -105,6 +111,8 @@ public final class Latches implements StateListener {
 
     private final class Waiter {
         private final Handle latch;
+        private final Query.Remaining query;
+        private final Runnable onChange = this::check;
         private final long waitNanos;
         /** Null unless it is waiting. */
         private RecipeHost.@Nullable Completion completion;
@@ -115,6 +123,7 @@ public final class Latches implements StateListener {
 
         Waiter(Handle latch, long waitNanos) {
             this.latch = latch;
+            this.query = new Query.Remaining(latch.name, latch.count);
             this.waitNanos = waitNanos;
         }
 
@@ -128,20 +137,29 @@ public final class Latches implements StateListener {
                     finish(null, client.closedException());
                 } else if (waitNanos > 0) {
                     giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
+                    follow();
                 }
             });
             Duration timeout = waitNanos > 0
                     ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
                     : client.settings().proposeTimeout();
-            client.host().readBarrier(MountHost.Lane.DIRECT_WAITING, timeout, (reached, failure) -> {
-                if (failure != null) {
+            client.views().read(query, MountHost.Lane.DIRECT_WAITING, timeout, (result, failure) -> {
+                if (!(result instanceof Answer answer)) {
                     finish(null, failure);
                 } else if (completion != null) {
                     upToDate = true;
                     giveUpAt(deadline);
-                    check();
+                    finishIfOpen(answer);
                 }
             });
+        }
+
+        private void follow() {
+            try {
+                client.views().follow(query, onChange);
+            } catch (LimitExceededException e) {
+                finish(null, e);
+            }
         }
 
         private void giveUpAt(long time) {
@@ -152,11 +170,15 @@ public final class Latches implements StateListener {
         }
 
         void check() {
-            Object remaining = latches.remaining(latch.name, latch.count);
+            finishIfOpen(client.views().followed(query));
+        }
+
+        private void finishIfOpen(Answer remaining) {
+            Refusal refusal = remaining.refusal();
             if (client.host().isSuspended()) {
                 finish(null, RecipeClient.suspendedException());
-            } else if (upToDate && (remaining instanceof Refusal || remaining.equals(0))) {
-                finish(remaining instanceof Refusal ? remaining : true, null);
+            } else if (upToDate && (refusal != null || remaining.amount() == 0)) {
+                finish(refusal != null ? refusal : true, null);
             }
         }
 
@@ -166,6 +188,7 @@ public final class Latches implements StateListener {
                 return;
             }
             completion = null;
+            client.views().unfollow(query, onChange);
             waiters.computeIfPresent(latch.name, (name, set) -> set.remove(this) && set.isEmpty() ? null : set);
             if (alarm != null) {
                 alarm.cancel();

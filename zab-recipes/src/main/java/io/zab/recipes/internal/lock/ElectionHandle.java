@@ -8,7 +8,9 @@ import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.election.LeaderTask;
 import io.zab.recipes.election.LeaderWatch;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.lock.Holder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,15 +42,18 @@ public final class ElectionHandle implements Election {
 
     @Override
     public CompletableFuture<Optional<Leader>> leader() {
-        return requests.client.read(
-                Kind.ELECTION,
-                requests.name,
-                () -> requests.locks.leaderOf(requests.name).map(leader -> new Leader(leader.peer(), leader.token())));
+        return requests.client.query(
+                new Query.LeaderOf(requests.name),
+                answer -> leaderIn(answer).map(leader -> new Leader(leader.peer(), leader.token())));
     }
 
     @Override
     public CompletableFuture<Optional<LeaderInfo>> leaderInfo() {
-        return requests.client.read(Kind.ELECTION, requests.name, () -> requests.locks.leaderOf(requests.name));
+        return requests.client.query(new Query.LeaderOf(requests.name), ElectionHandle::leaderIn);
+    }
+
+    static Optional<LeaderInfo> leaderIn(Answer answer) {
+        return answer.first(View.Elected.class).map(View.Elected::leader);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.zab.recipes.election.LeaderWatch;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.view.Query;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,6 +48,7 @@ final class LeaderWatches implements StateListener {
         return client.callLocked(() -> {
             client.requireOpen();
             Watch watch = new Watch(name, listener);
+            client.views().follow(watch.query, watch.onChange);
             starting.add(watch);
             if (!reading) {
                 read();
@@ -61,14 +63,20 @@ final class LeaderWatches implements StateListener {
             return;
         }
         List<Watch> covered = new ArrayList<>(starting);
-        client.host().readBarrier(MountHost.Lane.CONTROL, client.settings().proposeTimeout(), (reached, failure) -> {
-            if (failure == null) {
-                covered.forEach(Watch::begin);
-                read();
-            } else {
-                client.scheduler().after(RETRY_NANOS, this::read);
-            }
-        });
+        // On a client, the answer to any query also follows the first answers of all earlier subscriptions.
+        client.views()
+                .read(
+                        covered.get(0).query,
+                        MountHost.Lane.CONTROL,
+                        client.settings().proposeTimeout(),
+                        (reached, failure) -> {
+                            if (failure == null) {
+                                covered.forEach(Watch::begin);
+                                read();
+                            } else {
+                                client.scheduler().after(RETRY_NANOS, this::read);
+                            }
+                        });
     }
 
     @Override
@@ -85,6 +93,8 @@ final class LeaderWatches implements StateListener {
 
     private final class Watch implements LeaderWatch {
         private final String name;
+        private final Query.LeaderOf query;
+        private final Runnable onChange = this::wake;
         private final Consumer<Optional<LeaderInfo>> listener;
         /** The token of the leader in the last call; 0 if there was no leader. */
         private long delivered = NOTHING_DELIVERED;
@@ -95,6 +105,7 @@ final class LeaderWatches implements StateListener {
 
         Watch(String name, Consumer<Optional<LeaderInfo>> listener) {
             this.name = name;
+            this.query = new Query.LeaderOf(name);
             this.listener = listener;
         }
 
@@ -106,7 +117,15 @@ final class LeaderWatches implements StateListener {
         }
 
         private boolean isDue() {
-            return !closed && !client.isClosed() && locks.leaderToken(name) != delivered;
+            return !closed && !client.isClosed() && !starting.contains(this) && leaderToken() != delivered;
+        }
+
+        private Optional<LeaderInfo> leader() {
+            return ElectionHandle.leaderIn(client.views().followed(query));
+        }
+
+        private long leaderToken() {
+            return leader().map(LeaderInfo::token).orElse(0L);
         }
 
         void wake() {
@@ -127,8 +146,8 @@ final class LeaderWatches implements StateListener {
                     client.scheduler().after(RETRY_NANOS, () -> client.host().dispatch(this::deliver));
                     return;
                 }
-                leader = locks.leaderOf(name);
-                delivered = locks.leaderToken(name);
+                leader = leader();
+                delivered = leaderToken();
             }
             try {
                 listener.accept(leader);
@@ -145,6 +164,7 @@ final class LeaderWatches implements StateListener {
         public void close() {
             client.runLocked(() -> {
                 closed = true;
+                client.views().unfollow(query, onChange);
                 starting.remove(this);
                 byName.computeIfPresent(
                         name, (any, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);

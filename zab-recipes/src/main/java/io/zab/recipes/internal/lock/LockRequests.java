@@ -15,6 +15,8 @@ import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.lock.FencedSemaphore;
 import io.zab.recipes.lock.Holder;
 import java.time.Duration;
@@ -84,7 +86,9 @@ public final class LockRequests implements FencedSemaphore {
 
     @Override
     public CompletableFuture<List<Holder>> holders() {
-        return client.read(kind, name, () -> locks.holders(name));
+        return client.query(
+                new Query.Holders(kind, name),
+                answer -> answer.all(View.Held.class).map(View.Held::holder).toList());
     }
 
     @Override
@@ -172,7 +176,7 @@ public final class LockRequests implements FencedSemaphore {
         @Override
         protected void check() {
             ClaimId claim = claimId();
-            long token = Objects.requireNonNull(locks.request(claim)).token();
+            long token = client.views().claim(claim).token();
             if (token == 0 || !decide()) {
                 return;
             }

@@ -13,6 +13,7 @@ import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import io.zab.recipes.internal.state.WaitList;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.lock.Holder;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -91,7 +92,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
     }
 
     /** Returns the names whose requests the last record changed. */
-    Set<String> changedNames() {
+    public Set<String> changedNames() {
         return lastChanged;
     }
 
@@ -132,6 +133,20 @@ public final class LockState extends RecipeState<LockState.Acquire> {
         return holdingClaims(name)
                 .filter(claim -> requests.require(claim).token() == token)
                 .toList();
+    }
+
+    /** Returns how long a forced release of the holds with this token can take; 0 if there are none. */
+    public long expiryNanos(String name, long token) {
+        return holdersWith(name, token).stream()
+                .mapToLong(extension::expiryNanos)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public View.Grant viewOf(ClaimId claim) {
+        Request request = requests.require(claim);
+        return new View.Grant(claim, request.token(), extension.isRevoked(request));
     }
 
     private Stream<ClaimId> holdingClaims(String name) {

@@ -14,6 +14,7 @@ import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.queue.HandlerRun.Outcome;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.ConsumerStats;
 import io.zab.recipes.queue.MessageHandler;
@@ -187,20 +188,18 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
         @Override
         protected void refresh() {
-            long id = run == null ? queue.queues.messageOf(claimId()) : 0;
-            if (id != 0) {
-                Message message = Objects.requireNonNull(queue.queues.messages().get(id));
-                if (queue.rejectIfExhausted(id, message)) {
+            if (run == null && client.views().claim(claimId()) instanceof View.Taken taken) {
+                if (queue.rejectIfExhausted(taken)) {
                     takes.remove(this);
                     client.claims().forget(this);
                     advance();
                     return;
                 }
-                HandlerRun<T> granted = new HandlerRun<>(ConsumerLoop.this, this, lease(), id, message);
+                HandlerRun<T> granted = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
                 run = granted;
                 takes.remove(this);
                 runs.add(granted);
-                granted.start(threads);
+                granted.start(threads, taken.isolated(), taken.limited());
                 advance();
             }
         }

@@ -74,14 +74,14 @@ final class HandlerRun<T> {
         this.message = message;
     }
 
-    void start(HandlerThreads threads) {
+    void start(HandlerThreads threads, boolean isolated, boolean limited) {
         scheduleExtension();
-        boolean isolated = queue.queues.attempts.isIsolated(id);
+
         if (isolated) {
             watchIsolation();
         }
         Runnable execute = () -> execute(threads, this::run);
-        boolean limited = queue.queues.limits.covers(message);
+
         if (limited && options.executor().isPresent() && client.host().allowsBlocking()) {
             // A message that waits in the application's executor must not use up an attempt.
             execute(threads, this::recordBeginAndRun);
@@ -96,7 +96,7 @@ final class HandlerRun<T> {
     }
 
     private void recordBegin(Consumer<Boolean> then) {
-        queue.begin(id, message.token(), options.lease().toNanos(), then);
+        queue.begin(id, message, options.lease().toNanos(), then);
     }
 
     private void continueIf(boolean recorded, Runnable next) {
@@ -109,7 +109,7 @@ final class HandlerRun<T> {
 
     private void watchIsolation() {
         client.scheduler().after(ISOLATION_WARNING_NANOS, () -> {
-            if (queue.queues.isLeased(id, message.token()) && session.isValid()) {
+            if (queue.isLeased(message.taker()) && session.isValid()) {
                 LOG.warn(
                         "Message {} of {} is retried singly after crashes, and its handler has not returned. This node takes no other message of that queue meanwhile. Set a handlerTimeout to limit that",
                         id,
@@ -301,7 +301,7 @@ final class HandlerRun<T> {
         // The handler's own command is repeated, because it may have failed.
         Decision result = decision != null ? decision : byDefault;
         client.claims().forget(claim);
-        if (queue.queues.isLeased(id, message.token())) {
+        if (queue.isLeased(message.taker())) {
             client.outbox().send(encode(result), session.isValid() ? consumer.confirmation() : Outbox.Waiter.NONE);
         }
         consumer.onFinished(this, result.outcome());

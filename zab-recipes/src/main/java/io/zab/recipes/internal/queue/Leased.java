@@ -3,6 +3,7 @@ package io.zab.recipes.internal.queue;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.queue.Delivery;
 import java.time.Duration;
@@ -16,6 +17,7 @@ class Leased<T> implements Delivery<T> {
     private final long id;
     private final int attempt;
     private final long token;
+    private final ClaimId take;
     private final T value;
 
     Leased(QueueRequests queue, Lease session, long id, Message message, T value) {
@@ -24,6 +26,7 @@ class Leased<T> implements Delivery<T> {
         this.id = id;
         this.attempt = message.attempts();
         this.token = message.token();
+        this.take = message.taker();
         this.value = value;
     }
 
@@ -49,7 +52,7 @@ class Leased<T> implements Delivery<T> {
 
     @Override
     public boolean isValid() {
-        return session.isValid() && queue.client.callLocked(() -> queue.queues.isLeased(id, token));
+        return session.isValid() && queue.client.callLocked(() -> queue.isLeased(take));
     }
 
     @Override

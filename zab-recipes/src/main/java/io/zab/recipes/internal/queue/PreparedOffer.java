@@ -5,10 +5,13 @@ import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.VersionGate;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Feature;
-import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,13 +119,11 @@ public final class PreparedOffer {
                     "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
                             + ". Send a smaller message, or raise the limit on every voter");
         }
-        client.runLocked(() -> {
-            Refusal refusal = client.state().checkName(Kind.QUEUE, queue());
-            refusal = refusal != null ? refusal : checkBounds(1, valueBytes(), 0);
-            if (refusal != null) {
-                throw refusal.toException();
-            }
-        });
+        Checks.require(Checks.first(load().refusal(), checkBounds(1, valueBytes(), 0)));
+    }
+
+    private Answer load() {
+        return client.views().recent(new Query.QueueLoad(queue(), client.isRemote() ? Integer.MAX_VALUE : 0), QueueRequests.FORECAST_AGE);
     }
 
     /**
@@ -132,16 +133,19 @@ public final class PreparedOffer {
      */
     public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
         PreparedOffer first = offers.get(0);
+        Answer answer = first.load();
+        View.QueueLoad load =
+                answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));
         return first.client.callLocked(() -> {
             QueueState queues = first.requests.queues;
-            QueueIndex index = queues.indexOf(first.queue());
+            // A client does not know the keys, so it counts a repeated offer as a new message.
             Map<String, Long> known = queues.extension().keysOf(first.queue());
             Set<String> added = new HashSet<>();
-            long messages = index.messages() + messagesAhead;
-            long bytes = index.bytes() + bytesAhead;
-            long keys = known.size();
+            long messages = load.messages() + messagesAhead;
+            long bytes = load.bytes() + bytesAhead;
+            long keys = load.keys();
             long heap = Table.charge(first.queue()) + bytesAhead;
-            Refusal refusal = first.client.state().checkName(Kind.QUEUE, first.queue());
+            Refusal refusal = answer.refusal();
             int accepted = 0;
             while (refusal == null && accepted < offers.size()) {
                 PreparedOffer next = offers.get(accepted);
@@ -152,12 +156,23 @@ public final class PreparedOffer {
                     keys += next.key == null ? 0 : times;
                     heap += times * next.heapBytes();
                     refusal = next.checkBounds(messages, bytes, keys);
-                    refusal = refusal != null ? refusal : first.client.state().checkMemory(first.queue(), heap);
+refusal = refusal != null ? refusal : first.checkMemory(heap, load);
                 }
                 accepted += refusal == null ? 1 : 0;
             }
-            return new Forecast(accepted, refusal, !index.leases.isEmpty() || !index.waiters.isEmpty());
+            return new Forecast(accepted, refusal, load.consumed());
         });
+    }
+
+    private @Nullable Refusal checkMemory(long heap, View.QueueLoad load) {
+        if (!client.isRemote()) {
+            return client.state().checkMemory(queue(), heap);
+        }
+        return heap <= load.freeBytes()
+                ? null
+                : Refusal.limit(
+                        requests.label() + " needs " + heap + " bytes, and the cluster's memory budget leaves it "
+                                + Math.max(0, load.freeBytes()) + ". Consume messages or delete keys, then try again");
     }
 
     private @Nullable Refusal checkBounds(long messages, long bytes, long keys) {

@@ -15,6 +15,8 @@ import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
@@ -150,11 +152,13 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
+        requests.fetchInheritedBounds();
         return new ConsumerLoop<>(consumers, scope, requests, codec, concurrency, options, handler).start();
     }
 
     @Override
     public CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait) {
+        requests.fetchInheritedBounds();
         Take take = new Take(Checks.nanos(lease), Checks.nanos(wait));
         Refusal refusal = Checks.lease(take.leaseNanos);
         return refusal != null ? ZabFuture.failed(refusal.toException()) : take.start();
@@ -166,11 +170,10 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
-        return client.read(
-                Kind.QUEUE,
-                name,
-                () -> queues.deadLetters(name, afterId, max).entrySet().stream()
-                        .<DeadLetter<T>>map(dead -> new Dead(dead.getKey(), dead.getValue()))
+        return client.query(
+                new Query.DeadLetters(name, afterId, max),
+                answer -> answer.all(View.Dead.class)
+                        .<DeadLetter<T>>map(Dead::new)
                         .toList());
     }
 
@@ -186,7 +189,9 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<QueueStats> stats() {
-        return client.read(Kind.QUEUE, name, () -> queues.stats(name));
+        return client.query(
+                new Query.Statistics(name),
+                answer -> answer.first(View.Statistics.class).orElseThrow().stats());
     }
 
     private CompletableFuture<Boolean> submit(QueueCommand command) {
@@ -218,16 +223,16 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         protected void check() {
             ClaimId claim = claimId();
-            long id = queues.messageOf(claim);
-            if (id != 0 && decide()) {
-                Message message = Objects.requireNonNull(queues.messages().get(id));
+            if (client.views().claim(claim) instanceof View.Taken taken && decide()) {
+                long id = taken.id();
+                Message message = taken.message();
                 Lease lease = lease();
                 // From here on the message's token, not this process, tracks the delivery.
                 client.claims().forget(this);
                 Runnable grant = () -> handOver(claim, lease, id, message);
-                if (requests.rejectIfExhausted(id, message)) {
+                if (requests.rejectIfExhausted(taken)) {
                     continueWaiting();
-                } else if (queues.limits.covers(message)) {
+                } else if (taken.limited()) {
                     Consumer<Boolean> onRecorded = begun -> {
                         if (begun) {
                             deliverGrant(grant);
@@ -235,7 +240,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                             onNotBegun(claim, lease);
                         }
                     };
-                    requests.begin(id, message.token(), leaseNanos, withinTimeout(onRecorded, () -> giveBack(claim)));
+                    requests.begin(id, message, leaseNanos, withinTimeout(onRecorded, () -> giveBack(claim)));
                 } else {
                     deliverGrant(grant);
                 }
@@ -303,11 +308,11 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         private final int crashes;
         private final String cause;
 
-        Dead(long id, Message message) {
-            this.id = id;
-            this.message = message;
-            this.crashes = queues.attempts.crashes(id);
-            this.cause = queues.attempts.cause(id);
+        Dead(View.Dead dead) {
+            this.id = dead.id();
+            this.message = dead.message();
+            this.crashes = dead.crashes();
+            this.cause = dead.cause();
         }
 
         @Override

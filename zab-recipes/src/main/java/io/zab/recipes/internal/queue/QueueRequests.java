@@ -11,7 +11,10 @@ import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.queue.QueueOptions;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -35,6 +38,9 @@ final class QueueRequests {
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The least time that a client has to begin a delivery. With less, it might never get a message. */
     private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How old a client's knowledge of the queue's bounds and load may be. */
+    static final Duration FORECAST_AGE = Duration.ofMillis(100);
 
     final RecipeClient client;
     final QueueState queues;
@@ -70,8 +76,25 @@ final class QueueRequests {
     }
 
     Bounds boundsInUse() {
+        if (client.isRemote()) {
+            return client.views()
+                    .recent(new Query.QueueBounds(name), FORECAST_AGE)
+                    .first(View.CreatedWith.class)
+                    .map(View.CreatedWith::bounds)
+                    .orElse(bounds);
+        }
         Bounds created = queues.boundsOf(name);
         return created == null ? bounds : created;
+    }
+
+    /** Lets a client learn the bounds that its takes inherit. It cannot wait for them later, under the monitor. */
+    void fetchInheritedBounds() {
+        var unused = requested();
+    }
+
+    /** Returns whether a delivery of this process still has its lease. The caller holds the monitor. */
+    boolean isLeased(ClaimId take) {
+        return client.views().hasClaim(take);
     }
 
     Bounds requested() {
@@ -116,23 +139,21 @@ final class QueueRequests {
     }
 
     /** Records that a delivery begins, and reports whether the application may see it. The caller holds the monitor. */
-    void begin(long id, long token, long leaseNanos, Consumer<Boolean> then) {
-        var begin = new DeliveryLimits.Command.Begin(new QueueCommand.Extend(id, token, leaseNanos));
+    void begin(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
+        var begin = new DeliveryLimits.Command.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
         client.outbox()
-                .send(
-                        queues.limits.encode(begin),
-                        failure -> then.accept(failure == null && queues.isLeased(id, token)));
+                .send(queues.limits.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
     }
 
     /**
      * Fails a delivery that exceeds maxAttempts because an earlier take did not count its crash, as under mount version
      * 3. Repeating that makes the message a dead letter. The caller holds the monitor.
      */
-    boolean rejectIfExhausted(long id, Message leased) {
-        boolean exhausted =
-                countsCrashes() && leased.attempts() > requested().maxAttempts() && queues.attempts.crashes(id) > 0;
+    boolean rejectIfExhausted(View.Taken taken) {
+        Message leased = taken.message();
+        boolean exhausted = countsCrashes() && leased.attempts() > requested().maxAttempts() && taken.crashes() > 0;
         if (exhausted) {
-            client.outbox().send(nack(id, leased.token(), 0, QueueState.CRASHED), Outbox.Waiter.NONE);
+            client.outbox().send(nack(taken.id(), leased.token(), 0, QueueState.CRASHED), Outbox.Waiter.NONE);
         }
         return exhausted;
     }

@@ -12,6 +12,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.queue.QueueStats;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -105,16 +106,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return queues.get(queue);
     }
 
-    boolean isLeased(long id, long token) {
-        Message message = messages.get(id);
-        return message != null && message.status() == Status.LEASED && message.token() == token;
+    @Override
+    public View.OfClaim viewOf(ClaimId claim) {
+        return QueueViews.take(this, claim);
     }
 
     QueueIndex indexOf(String queue) {
         return indexes.getOrDefault(queue, new QueueIndex());
     }
 
-    QueueStats stats(String queue) {
+    public QueueStats stats(String queue) {
         return indexOf(queue).stats();
     }
 
@@ -275,6 +276,9 @@ public final class QueueState extends RecipeState<QueueCommand> {
             return refusal;
         }
         if (message == null || message.status() != Status.LEASED || message.token() != token) {
+            return false;
+        }
+        if (!state.mayUse(message.taker())) {
             return false;
         }
         action.accept(message);

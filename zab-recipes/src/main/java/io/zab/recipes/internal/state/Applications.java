@@ -55,6 +55,7 @@ public final class Applications extends RecipeState<Applications.Announce> {
         if (refusal != null) {
             return refusal;
         }
+        state.markChangedClient(state.proposer());
         if (rows.get(session) == null) {
             rows.put(session, new Row(application, state.zxid()));
             new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.onAnnounced(claim));
@@ -89,7 +90,7 @@ public final class Applications extends RecipeState<Applications.Announce> {
                 return Optional.of(new Refusal(
                         Refusal.Cause.IN_USE,
                         mine.describe() + " has the namespace " + Checks.quote(mine.namespace()) + " on this node, but "
-                                + Checks.quote(other.namespace()) + " on peer " + peer
+                                + Checks.quote(other.namespace()) + " on peer " + Sessions.label(peer)
                                 + ", so their locks would not exclude each other. Stop the older instances, or give"
                                 + " separate deployments different names with zab.application"));
             }

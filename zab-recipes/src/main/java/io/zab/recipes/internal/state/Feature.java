@@ -15,7 +15,7 @@ public enum Feature {
     PAUSE_EXISTING(3),
     TIMED_OFFERS(3),
     UNLAUNCHED_RUNS(3),
-    BUDGET(4),
+BUDGET(4), CLIENTS(4),
     DELIVERY_LIMITS(4),
     INSTANCES(4),
     MESSAGE_HISTORY(4),

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.view.View;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -89,6 +90,11 @@ public abstract class RecipeState<C> {
 
     /** Ends one of this part's claims, because its client withdrew it or its session ended. */
     protected void endClaim(ClaimId claim, boolean sessionEnded) {}
+
+    /** Returns what the owner of one of this part's claims needs to know about it. */
+    public View.OfClaim viewOf(ClaimId claim) {
+        return new View.Present(claim);
+    }
 
     /** Returns whether one of this part's claims is still waiting. */
     protected boolean isWaiting(ClaimId claim) {

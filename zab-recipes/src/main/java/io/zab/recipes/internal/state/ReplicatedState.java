@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ public final class ReplicatedState {
     private final Deletions deletions = new Deletions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
+    private final List<Integer> changedClients = new ArrayList<>();
+    private final Clients clients = new Clients(this);
     private final List<Upgrade> upgrades =
             List.of(new Upgrade(this, FIRST_CODE_OF_VERSION_3), new Upgrade(this, FIRST_CODE_OF_VERSION_4));
     private final Applications applications = new Applications(this);
@@ -66,6 +69,7 @@ public final class ReplicatedState {
         add(sessions);
         add(instances);
         add(deletions);
+        add(clients);
         upgrades.forEach(this::add);
         add(applications);
         add(origins);
@@ -106,6 +110,10 @@ public final class ReplicatedState {
 
     public NameOrigins origins() {
         return origins;
+    }
+
+    public Clients clients() {
+        return clients;
     }
 
     public Sessions sessions() {
@@ -162,7 +170,8 @@ public final class ReplicatedState {
         proposer = transaction.proposer().value();
         leaderTimeMillis = transaction.leaderTime().toEpochMilli();
         changedClaims.clear();
-        RecipeState<?> part = record.length == 0 || record[0] < 0 ? null : byCode[record[0]];
+        changedClients.clear();
+        RecipeState<?> part = partOf(record);
         if (part == null) {
             return MALFORMED;
         }
@@ -174,6 +183,23 @@ public final class ReplicatedState {
         }
         parts.forEach(RecipeState::finishRecord);
         return result;
+    }
+
+    private @Nullable RecipeState<?> partOf(byte[] record) {
+        return record.length == 0 || record[0] < 0 ? null : byCode[record[0]];
+    }
+
+    /** Returns a record's command; null if it is malformed. */
+    public @Nullable Object decode(byte[] record) {
+        RecipeState<?> part = partOf(record);
+        return part == null ? null : part.decode(record);
+    }
+
+    /** Applies the record that the current one wraps, with a client as its proposer. */
+    Object applyAs(int client, byte[] record) {
+        proposer = client;
+        RecipeState<?> part = partOf(record);
+        return part == null || versionOf(record) > version ? MALFORMED : part.decodeAndApply(record);
     }
 
     /** Returns the zxid of the record being applied, or of the last one. */
@@ -308,6 +334,9 @@ public final class ReplicatedState {
 
     public void registerClaim(ClaimId claim, RecipeState<?> part) {
         claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
+        if (Clients.isClient(proposer)) {
+            markChanged(claim);
+        }
     }
 
     public void unregisterClaim(ClaimId claim) {
@@ -324,6 +353,20 @@ public final class ReplicatedState {
         return claims == null ? Map.of() : claims;
     }
 
+    public Set<ClaimId> claimIdsOf(long session) {
+        return claimsOf(session).keySet();
+    }
+
+    /** Returns the part that has the claim; null if it does not exist. */
+    public @Nullable RecipeState<?> partWith(ClaimId claim) {
+        return claimsOf(claim.session()).get(claim);
+    }
+
+    /** Returns whether the proposer may act on a claim. A node is trusted with all, and a client only with its own. */
+    public boolean mayUse(ClaimId claim) {
+        return !Clients.isClient(proposer) || sessions.belongsToProposer(claim.session());
+    }
+
     public boolean hasClaim(ClaimId claim) {
         return claimsOf(claim.session()).containsKey(claim);
     }
@@ -331,12 +374,23 @@ public final class ReplicatedState {
     /** See {@link RecipeState#isHeld}. */
     public boolean isHeld(ClaimId claim, long item, long token) {
         RecipeState<?> part = claimsOf(claim.session()).get(claim);
-        return part != null && part.isHeld(claim, item, token);
+        return part != null && mayUse(claim) && part.isHeld(claim, item, token);
     }
 
     /** Notes that the claim's client should look at it again. */
     public void markChanged(ClaimId claim) {
         changedClaims.add(claim);
+    }
+
+    void markChangedClient(int peer) {
+        if (Clients.isClient(peer)) {
+            changedClients.add(peer);
+        }
+    }
+
+    /** Returns the clients whose connection or sessions the last record changed. */
+    public List<Integer> changedClients() {
+        return changedClients;
     }
 
     /** Returns the claims that the last record changed. */

@@ -6,7 +6,10 @@ import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions extends RecipeState<Sessions.Command> {
     /** In {@link Command.Suspect}: the sessions of all peers. */
     public static final int ALL_PEERS = 0;
+
+    private static final int FIRST_LABEL = 10_000;
+    private static final int LABELS = 16_384;
 
     public sealed interface Command {
         /** Opens a session for the proposer, unless it has one with this nonce. */
@@ -60,6 +66,9 @@ public final class Sessions extends RecipeState<Sessions.Command> {
             new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Table.ROW_BYTES);
     private final List<Table<?, ?>> tables = List.of(sessions);
 
+    /** No set is empty. */
+    private final Map<Integer, Set<Long>> byPeer = new TreeMap<>();
+
     Sessions(ReplicatedState state) {
         super(state, 1, Codec.records(Command.class));
     }
@@ -79,9 +88,20 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         return found;
     }
 
-    /** Returns the peer of a claim that exists. */
+    /** Returns the sessions of a node or a client, oldest first. */
+    public List<Session> of(int peer) {
+        Set<Long> ids = byPeer.get(peer);
+        return ids == null ? List.of() : ids.stream().map(sessions::require).toList();
+    }
+
+    /** Returns a node's id, or a number that stands for a client. Labels can repeat, so no rule may use them. */
+    public static PeerId label(int peer) {
+        return PeerId.of(Clients.isClient(peer) ? FIRST_LABEL + peer % LABELS : peer);
+    }
+
+    /** Returns the {@link #label} of the peer of a claim that exists. */
     public PeerId peerOf(ClaimId claim) {
-        return PeerId.of(sessions.require(claim.session()).peer());
+        return label(sessions.require(claim.session()).peer());
     }
 
     /** Returns whether the claim may be granted something: its session is open and not suspected. */
@@ -105,7 +125,7 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         } else if (command instanceof Command.Open open) {
             return open(open);
         } else if (command instanceof Command.Suspect suspect) {
-            matching(session -> suspect.peer() == ALL_PEERS || session.peer() == suspect.peer())
+            matching(session -> suspect.peer() == ALL_PEERS || state.clients().nodeOf(session.peer()) == suspect.peer())
                     .forEach(this::suspect);
         } else if (command instanceof Command.Refute refute && belongsToProposer(refute.session())) {
             refute(sessions.require(refute.session()), refute.suspicion());
@@ -128,9 +148,12 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         if (refusal != null) {
             return refusal;
         }
-        List<Session> older = matching(session -> session.peer() == state.proposer());
+        List<Session> older = of(state.proposer());
         if (older.stream().anyMatch(session -> session.nonce() == open.nonce())) {
             return true;
+        }
+        if (Clients.isClient(state.proposer()) && older.size() >= Clients.SESSIONS_MAX) {
+            return Refusal.limit("this client has " + older.size() + " sessions. Wait until some have expired");
         }
         // The older sessions are not ended: code that still uses their holds gets the rest of the lease to stop.
         for (Session session : older) {
@@ -143,10 +166,12 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         }
         long id = state.zxid();
         sessions.put(id, new Session(id, state.proposer(), open.nonce(), open.leaseNanos(), open.fastRelease(), 0));
+        index(sessions.require(id));
+        state.markChangedClient(state.proposer());
         return true;
     }
 
-    private void suspect(Session session) {
+    void suspect(Session session) {
         if (!session.isSuspected()) {
             state.timers().start(this, session.id(), session.leaseNanos() + session.leaseNanos() / 4);
             setSuspicion(session, state.zxid());
@@ -162,6 +187,7 @@ public final class Sessions extends RecipeState<Sessions.Command> {
 
     private void setSuspicion(Session session, long zxid) {
         sessions.put(session.id(), session.withSuspicion(zxid));
+        state.markChangedClient(session.peer());
         state.claimsOf(session.id()).forEach((claim, part) -> part.onSuspicionChanged(claim));
     }
 
@@ -171,7 +197,10 @@ public final class Sessions extends RecipeState<Sessions.Command> {
     }
 
     private void end(long session) {
+        int peer = sessions.require(session).peer();
         sessions.remove(session);
+        byPeer.computeIfPresent(peer, (any, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
+        state.markChangedClient(peer);
         state.timers().cancel(this, session);
         new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.endClaim(claim, true));
         state.parts().forEach(part -> part.onSessionEnded(session));
@@ -180,5 +209,15 @@ public final class Sessions extends RecipeState<Sessions.Command> {
     @Override
     protected List<Table<?, ?>> tables() {
         return tables;
+    }
+
+    private void index(Session session) {
+        byPeer.computeIfAbsent(session.peer(), any -> new TreeSet<>()).add(session.id());
+    }
+
+    @Override
+    protected void reindex() {
+        byPeer.clear();
+        sessions.rows().forEach(row -> index(row.value()));
     }
 }

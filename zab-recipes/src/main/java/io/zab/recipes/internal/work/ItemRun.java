@@ -7,6 +7,7 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.view.View;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +36,13 @@ final class ItemRun {
     private boolean released;
     private long declinedToken;
 
-    ItemRun(RecipeClient client, WorkerClient worker, Lease lease, long id, Item granted) {
+    ItemRun(RecipeClient client, WorkerClient worker, Lease lease, View.OwnedItem granted) {
         this.client = client;
         this.worker = worker;
         this.item = granted.name();
         this.lease = lease;
-        this.hold = new SessionHold(client, lease, granted.owner(), id, granted.token(), this::onReleasedByHandler);
+        this.hold = new SessionHold(
+                client, lease, granted.owner(), granted.id(), granted.token(), this::onReleasedByHandler);
         client.beginManagedTask();
     }
 
@@ -50,15 +52,15 @@ final class ItemRun {
     }
 
     /** Returns whether this run has dealt with the grant, by running it or by declining it. */
-    boolean covers(Item granted) {
+    boolean covers(View.OwnedItem granted) {
         return granted.token() == hold.token() || granted.token() == declinedToken;
     }
 
     /** Releases a new grant of the item if the handler still hangs in this run, because a new run cannot start. */
-    void declineIfHanging(long id, Item granted) {
+    void declineIfHanging(View.OwnedItem granted) {
         if (timedOut) {
             declinedToken = granted.token();
-            worker.release(new WorkCommand.Release(id, granted.token(), true), Outbox.Waiter.NONE);
+            worker.release(new WorkCommand.Release(granted.id(), granted.token(), true), Outbox.Waiter.NONE);
         }
     }
 

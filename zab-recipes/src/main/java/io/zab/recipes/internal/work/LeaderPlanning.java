@@ -171,11 +171,17 @@ final class LeaderPlanning implements StateListener {
         if (sessions.isEligible(claim)) {
             return false;
         }
-        int peer = sessions.peerOf(claim).value();
-        boolean replaced = !sessions.matching(session -> session.peer() == peer && session.id() > claim.session())
-                .isEmpty();
+        int peer = peerOf(claim);
+        int node = client.state().clients().nodeOf(peer);
+        boolean replaced = sessions.of(peer).stream().anyMatch(session -> session.id() > claim.session());
         return !replaced
-                && (peer == client.settings().self().value() || client.host().isReachable(peer));
+                && node != 0
+                && (node == client.settings().self().value() || client.host().isReachable(node));
+    }
+
+    private int peerOf(ClaimId claim) {
+        return Objects.requireNonNull(client.state().sessions().get(claim.session()))
+                .peer();
     }
 
     private List<Planner.Candidate> candidates(GroupIndex index, boolean returnsPending) {
@@ -203,8 +209,7 @@ final class LeaderPlanning implements StateListener {
     }
 
     private int outsideLoad(ClaimId claim, WorkState.Member worker) {
-        boolean onLeader =
-                client.state().sessions().peerOf(claim).equals(client.settings().self());
+        boolean onLeader = peerOf(claim) == client.settings().self().value();
         return Math.max(
                 worker.load(), onLeader ? work.settingsOf(worker.group()).leaderReserve() : 0);
     }

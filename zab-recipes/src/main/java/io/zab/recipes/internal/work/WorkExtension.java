@@ -92,7 +92,7 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
     }
 
     /** Returns whether another worker has joined with the same name before this one, and is still in the group. */
-    boolean hasOlderNamesake(ClaimId claim) {
+    public boolean hasOlderNamesake(ClaimId claim) {
         Named row = named.get(claim);
         if (row == null) {
             return false;

@@ -7,6 +7,8 @@ import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
@@ -74,7 +76,7 @@ public final class WorkGroups implements StateListener {
 
     @Override
     public void afterRecord() {
-        for (WorkState.OwnerChange change : work.ownerChanges()) {
+        for (WorkState.OwnerChange change : client.views().ownerChanges()) {
             if (client.claims().find(change.owner()) instanceof WorkerClient worker) {
                 worker.reconcile(change.item());
             }
@@ -114,7 +116,11 @@ public final class WorkGroups implements StateListener {
 
         @Override
         public CompletableFuture<List<Assignment>> assignment() {
-            return client.read(Kind.WORK_GROUP, name, () -> work.assignment(name));
+            return client.query(
+                    new Query.Assignments(name),
+                    answer -> answer.all(View.Assigned.class)
+                            .map(View.Assigned::assignment)
+                            .toList());
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.internal.work.WorkCommand.Settings;
 import io.zab.recipes.work.Assignment;
 import java.time.Duration;
@@ -36,7 +37,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     record Member(String group, long key, int capacity, int load, boolean draining) {}
 
     /** An item that a worker has gained, lost or must stop. */
-    record OwnerChange(ClaimId owner, String item) {}
+    public record OwnerChange(ClaimId owner, String item) {}
 
     private final Table<String, Settings> groups = new Table<>(
             Codec.strings(),
@@ -106,7 +107,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     }
 
     /** Returns what the last record changed for the owners of items. */
-    List<OwnerChange> ownerChanges() {
+    public List<OwnerChange> ownerChanges() {
         return changedAt == state.zxid() ? ownerChanges : List.of();
     }
 
@@ -127,8 +128,30 @@ public final class WorkState extends RecipeState<WorkCommand> {
         return worker != null && !worker.draining() && state.sessions().isEligible(claim);
     }
 
-    List<Assignment> assignment(String group) {
-        return assignment(group, Integer.MAX_VALUE);
+    /** Returns null unless the claim is a worker. */
+    public @Nullable String groupOf(ClaimId claim) {
+        Member worker = workers.get(claim);
+        return worker == null ? null : worker.group();
+    }
+
+    public View.@Nullable OwnedItem ownedItem(ClaimId worker, String name) {
+        String group = groupOf(worker);
+        long id = group == null ? 0 : idOf(group, name);
+        return id != 0 && items.require(id).owner().equals(worker) ? viewOfItem(id) : null;
+    }
+
+    public List<View.OwnedItem> ownedItems(ClaimId worker) {
+        String group = groupOf(worker);
+        return group == null
+                ? List.of()
+                : index(group).worker(worker).owned.stream()
+                        .map(this::viewOfItem)
+                        .toList();
+    }
+
+    private View.OwnedItem viewOfItem(long id) {
+        Item item = items.require(id);
+        return new View.OwnedItem(item.owner(), item.name(), id, item.token(), item.revoked());
     }
 
     /** Returns the first {@code max} items by name. */

@@ -16,6 +16,9 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
 import io.zab.recipes.work.Worker;
@@ -25,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -146,7 +148,7 @@ final class WorkerClient extends Claim implements Worker {
 
     @Override
     protected void refresh() {
-        if (!member && work.extension().hasOlderNamesake(claimId())) {
+        if (!member && name != null) {
             // The session of a killed predecessor ends within this time.
             client.scheduler().after(2 * client.settings().lease().toNanos(), this::warnOfNamesake);
         }
@@ -155,26 +157,28 @@ final class WorkerClient extends Claim implements Worker {
         joined.complete(null);
         sendHeldReleases();
         Set<String> names = new LinkedHashSet<>(runs.keySet());
-        for (long id : Objects.requireNonNull(work.indexes().get(group)).worker(claimId()).owned) {
-            names.add(Objects.requireNonNull(work.items().get(id)).name());
-        }
+        client.views().items(claimId()).forEach(item -> names.add(item.name()));
         names.forEach(this::reconcile);
     }
 
     private void warnOfNamesake() {
-        if (name != null && work.extension().hasOlderNamesake(claimId())) {
-            LOG.warn(
-                    "Another worker of {} has the name {}, so this one stands by until that one leaves. Give each worker a name of its own",
-                    label(),
-                    Checks.quote(name));
-        }
+        client.views().fetch(new Query.Namesake(group, claimId()), (result, failure) -> {
+            if (name != null && result instanceof Answer answer && answer.amount() != 0) {
+                LOG.warn(
+                        "Another worker of {} has the name {}, so this one stands by until that one leaves. Give each worker a name of its own",
+                        label(),
+                        Checks.quote(name));
+            }
+        });
     }
 
     @Override
     protected void fail(Throwable failure) {
         member = false;
         boolean rejected = !everJoined
-                && (failure instanceof NameConflictException || failure instanceof PayloadTooLargeException);
+                && (failure instanceof NameConflictException
+                        || failure instanceof IllegalArgumentException
+                        || failure instanceof PayloadTooLargeException);
         if (failure instanceof LimitExceededException) {
             joined.failWaiting(failure); // The waiting caller may be the one that would free the memory.
         }
@@ -212,14 +216,12 @@ final class WorkerClient extends Claim implements Worker {
 
     /** Starts, stops or forgets one item, as the replicated state demands. */
     void reconcile(String itemName) {
-        long id = work.idOf(group, itemName);
-        Item item = work.items().get(id);
-        Item own = member && item != null && item.owner().equals(claimId()) ? item : null;
+        View.OwnedItem own = member ? client.views().item(claimId(), itemName) : null;
         ItemRun run = runs.get(itemName);
         if (run != null && (own == null || !run.covers(own))) {
             if (!run.isOver()) {
                 if (own != null) {
-                    run.declineIfHanging(id, own);
+                    run.declineIfHanging(own);
                 }
                 run.lose(); // This method is called again when the run is over or has timed out.
                 return;
@@ -232,7 +234,7 @@ final class WorkerClient extends Claim implements Worker {
         }
         boolean wanted = !own.revoked() && !draining;
         if (run == null) {
-            run = new ItemRun(client, this, lease(), id, own);
+            run = new ItemRun(client, this, lease(), own);
             runs.put(itemName, run);
             unreleased++;
             if (wanted) {

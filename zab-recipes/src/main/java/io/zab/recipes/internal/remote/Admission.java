@@ -1,0 +1,161 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.state.Clients;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes the clients' commands, and keeps them from using up the node's capacity. Tokens take turns, and so do the
+ * connections of one token. A connection's commands keep their order.
+ */
+final class Admission {
+    static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A command weighs 1, and 1 more for each of these. */
+    private static final int UNIT_BYTES = 4 << 10;
+
+    private static final int WEIGHT_MAX = 2048;
+    private static final int WEIGHT_PER_TOKEN_MAX = WEIGHT_MAX / 2;
+
+    /** The limit of both the urgent and the control lane, so that the node's own ticks and sessions still pass. */
+    private static final int CONTROL_MAX = MountHost.CONTROL_PERMITS / 8;
+
+    record Proposal(byte[] record, MountHost.Lane lane, RecipeHost.Completion completion) {}
+
+    private static final class Share {
+        final Set<Inlet> waiting = new LinkedHashSet<>();
+        int connections;
+        int weight;
+    }
+
+    private final RecipeClient node;
+    private final Map<Rights, Share> shares = new LinkedHashMap<>();
+    private final Set<Share> turns = new LinkedHashSet<>();
+    private final Map<Object, Proposal> urgent = new LinkedHashMap<>();
+    private final List<Object> urgentInFlight = new ArrayList<>();
+    private int controlInFlight;
+    private int weight;
+
+    Admission(RecipeClient node) {
+        this.node = node;
+    }
+
+    static int weightOf(byte[] record) {
+        return 1 + record.length / UNIT_BYTES;
+    }
+
+    /** Returns null if the token has all the connections that it may have. */
+    @Nullable
+    Inlet open(Rights rights) {
+        Share share = shares.computeIfAbsent(rights, any -> new Share());
+        if (share.connections >= rights.connectionsMax()) {
+            return null;
+        }
+        share.connections++;
+        return new Inlet(share);
+    }
+
+    /** The commands of one connection. */
+    final class Inlet {
+        private final Share share;
+        private final Deque<Proposal> queued = new ArrayDeque<>();
+
+        private Inlet(Share share) {
+            this.share = share;
+        }
+
+        void add(Proposal proposal) {
+            queued.add(proposal);
+            share.waiting.add(this);
+            pump(share);
+        }
+
+        void close() {
+            share.waiting.remove(this);
+            if (--share.connections == 0) {
+                shares.values().removeIf(each -> each.connections == 0 && each.weight == 0);
+            }
+        }
+    }
+
+    private void pump(Share changed) {
+        turns.add(changed);
+        while (weight < WEIGHT_MAX && !turns.isEmpty()) {
+            Share share = takeFirst(turns);
+            if (!share.waiting.isEmpty() && share.weight < WEIGHT_PER_TOKEN_MAX) {
+                Inlet inlet = takeFirst(share.waiting);
+                propose(share, inlet.queued.remove());
+                if (!inlet.queued.isEmpty()) {
+                    share.waiting.add(inlet);
+                }
+                turns.add(share);
+            }
+        }
+    }
+
+    private static <T> T takeFirst(Set<T> set) {
+        T first = set.iterator().next();
+        set.remove(first);
+        return first;
+    }
+
+    private void propose(Share share, Proposal proposal) {
+        int taken = weightOf(proposal.record());
+        boolean demoted = proposal.lane() == MountHost.Lane.CONTROL && (taken > 1 || controlInFlight >= CONTROL_MAX);
+        MountHost.Lane lane = demoted ? MountHost.Lane.PRIORITY : proposal.lane();
+        int control = lane == MountHost.Lane.CONTROL ? 1 : 0;
+        weight += taken;
+        share.weight += taken;
+        controlInFlight += control;
+        node.host().propose(proposal.record(), lane, RecipeHost.NEVER, (result, failure) -> {
+            weight -= taken;
+            share.weight -= taken;
+            controlInFlight -= control;
+            proposal.completion().complete(result, failure);
+            pump(share);
+        });
+    }
+
+    // ---- Attaches, detaches and refutations
+
+    /** Proposes a command ahead of the others, unless it is in flight. It replaces a waiting one of the same sender. */
+    void urgently(Object sender, Clients.Command command, RecipeHost.Completion completion) {
+        if (!urgentInFlight.contains(command)) {
+            urgent.put(sender, new Proposal(node.state().clients().encode(command), MountHost.Lane.URGENT, completion));
+            pumpUrgent();
+        }
+    }
+
+    void cancelUrgent(Object sender) {
+        urgent.remove(sender);
+    }
+
+    private void pumpUrgent() {
+        var waiting = urgent.entrySet().iterator();
+        while (urgentInFlight.size() < CONTROL_MAX && waiting.hasNext()) {
+            var next = waiting.next();
+            Object sender = next.getKey();
+            Proposal proposal = next.getValue();
+            if (!urgentInFlight.contains(sender)) {
+                waiting.remove();
+                urgentInFlight.add(sender);
+                node.host().propose(proposal.record(), proposal.lane(), RecipeHost.NEVER, (result, failure) -> {
+                    urgentInFlight.remove(sender);
+                    proposal.completion().complete(result, failure);
+                    pumpUrgent();
+                });
+            }
+        }
+    }
+}

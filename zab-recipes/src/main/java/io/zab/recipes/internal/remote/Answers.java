@@ -1,0 +1,172 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the queries and subscriptions of one connection, in order and as fast as the client confirms them. A query is
+ * evaluated when its turn comes, so at most one answer is kept, and the changes of a subscription are merged.
+ */
+final class Answers {
+    /** A connection whose queries have held the monitor this long pauses for a multiple of that time. */
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final int PAUSE_FACTOR = 3;
+
+    /** A query or a subscription. */
+    final class Question {
+        final long number;
+        final Query query;
+        private final boolean standing;
+
+        Question(long number, Query query, boolean standing) {
+            this.number = number;
+            this.query = query;
+            this.standing = standing;
+        }
+
+        Connection connection() {
+            return connection;
+        }
+
+        void answerSoon() {
+            due.add(this);
+            pump();
+        }
+    }
+
+    private record Sending(Question question, Iterator<? extends View> parts) {}
+
+    private final Gateway gateway;
+    private final Connection connection;
+    private final Rights rights;
+    private final Scheduler scheduler;
+    private final Deque<Question> beforeBarrier = new ArrayDeque<>();
+    private final Set<Question> due = new LinkedHashSet<>();
+    private final Map<Long, Question> subscriptions = new TreeMap<>();
+    private @Nullable Sending sending;
+    private int openQueries;
+    private int unconfirmedBytes;
+    private long busyNanos;
+    private long busyAt;
+    private boolean paused;
+
+    Answers(Gateway gateway, Connection connection, Rights rights) {
+        this.gateway = gateway;
+        this.connection = connection;
+        this.rights = rights;
+        this.scheduler = gateway.node.scheduler();
+    }
+
+    /** Returns false if the frame breaks the protocol. */
+    boolean handle(Frame frame, int bytes) {
+        if (frame instanceof Frame.Ask ask && bytes <= Frame.QUERY_BYTES_MAX && openQueries < Frame.QUERIES_MAX) {
+            openQueries++;
+            Question question = new Question(ask.number(), ask.query(), false);
+            if (ask.linearizable()) {
+                beforeBarrier.add(question);
+                gateway.awaitBarrier(connection);
+            } else {
+                question.answerSoon();
+            }
+        } else if (frame instanceof Frame.Subscribe subscribe && bytes <= Frame.SUBSCRIPTION_BYTES_MAX) {
+            return subscribe(subscribe);
+        } else if (frame instanceof Frame.Unsubscribe unsubscribe) {
+            Question ended = subscriptions.remove(unsubscribe.number());
+            if (ended != null) {
+                due.remove(ended);
+                gateway.publisher.unsubscribe(ended);
+            }
+        } else if (frame instanceof Frame.Received received
+                && received.bytes() > 0
+                && received.bytes() <= unconfirmedBytes) {
+            unconfirmedBytes -= received.bytes();
+            pump();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean subscribe(Frame.Subscribe frame) {
+        Question question = new Question(frame.number(), frame.query(), true);
+        if (!Publisher.canFollow(frame.query())
+                || subscriptions.size() >= Frame.SUBSCRIPTIONS_MAX
+                || subscriptions.putIfAbsent(frame.number(), question) != null) {
+            return false;
+        }
+        if (rights.checkName(frame.query().name()) == null) {
+            gateway.publisher.subscribe(question);
+        }
+        question.answerSoon();
+        return true;
+    }
+
+    int subscriptions() {
+        return subscriptions.size();
+    }
+
+    int awaitingBarrier() {
+        return beforeBarrier.size();
+    }
+
+    void onBarrierPassed(int queries) {
+        for (int i = 0; i < queries; i++) {
+            due.add(beforeBarrier.remove());
+        }
+        pump();
+    }
+
+    private void pump() {
+        while (connection.isAttached()
+                && !paused
+                && unconfirmedBytes < Frame.ANSWER_WINDOW_BYTES
+                && (sending != null || !due.isEmpty())) {
+            Sending current =
+                    sending != null ? sending : evaluate(due.iterator().next());
+            List<View> part = Frames.nextPart(current.parts());
+            boolean last = !current.parts().hasNext();
+            sending = last ? null : current;
+            openQueries -= last && !current.question().standing ? 1 : 0;
+            unconfirmedBytes += connection.send(new Frame.Answered(
+                    current.question().number, gateway.node.state().zxid(), part, last));
+        }
+    }
+
+    private Sending evaluate(Question question) {
+        due.remove(question);
+        long began = scheduler.now();
+        Refusal denial = CommandRules.check(question.query, rights);
+        Answer answer = denial != null ? Answer.refused(denial) : question.query.answer(gateway.engine);
+        long now = scheduler.now();
+        busyNanos = Math.max(0, busyNanos - (began - busyAt) / PAUSE_FACTOR) + now - began;
+        busyAt = now;
+        if (busyNanos > BUSY_NANOS) {
+            paused = true;
+            // The limit keeps a pause of this process from counting in full.
+            scheduler.after(Math.min(PAUSE_FACTOR * busyNanos, TimeUnit.SECONDS.toNanos(1)), () -> {
+                paused = false;
+                busyNanos = 0;
+                pump();
+            });
+        }
+        return new Sending(question, answer.parts().iterator());
+    }
+
+    void close() {
+        subscriptions.values().forEach(gateway.publisher::unsubscribe);
+    }
+}

@@ -1,0 +1,220 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.view.View;
+import io.zab.recipes.internal.view.Views;
+import io.zab.recipes.internal.work.WorkState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A client's copy of its own views. It installs all changes of a record before any handle looks at them. */
+final class Mirror implements Views {
+    private static final View.OwnSessions NO_SESSIONS = new View.OwnSessions(List.of(), List.of());
+
+    private final RemoteHost host;
+    private final RecentAnswers recent;
+    private final Map<ClaimId, View.OfClaim> claims = new LinkedHashMap<>();
+    private final Map<ClaimId, Map<String, View.OwnedItem>> items = new LinkedHashMap<>();
+    private final List<ClaimId> changedClaims = new ArrayList<>();
+    private final List<WorkState.OwnerChange> ownerChanges = new ArrayList<>();
+    private View.OwnSessions own = NO_SESSIONS;
+    private long zxid;
+
+    Mirror(RemoteHost host) {
+        this.host = host;
+        this.recent = new RecentAnswers(host);
+    }
+
+    // ---- Changes
+
+    /** Replaces all views. Returns false if they contradict a grant, which only a diverged server can cause. */
+    boolean replace(long at, List<View> all) {
+        Map<ClaimId, View.OfClaim> before = new LinkedHashMap<>(claims);
+        claims.clear();
+        items.clear();
+        zxid = at;
+        boolean consistent = true;
+        for (View view : all) {
+            View.OfClaim old = view instanceof View.OfClaim next ? before.get(next.claim()) : null;
+            boolean sameGrant = old == null || old.token() == 0 || old.token() == ((View.OfClaim) view).token();
+            consistent &= sameGrant;
+            if (old instanceof View.Taken && sameGrant) {
+                claims.put(old.claim(), old); // Its value is here, or on its way.
+            } else {
+                install(view);
+            }
+        }
+        changedClaims.clear();
+        ownerChanges.clear();
+        return consistent;
+    }
+
+    void update(Frame.Update update, List<View> changed) {
+        zxid = update.previous();
+        update.prefixes().forEach(host.reads::notifyListeners);
+        changed.forEach(this::install);
+        zxid = update.zxid();
+        publish();
+    }
+
+    /** No record up to this one has changed anything else for this client. */
+    void advanceTo(long reached) {
+        if (reached != zxid) {
+            zxid = reached;
+            publish();
+        }
+    }
+
+    private void publish() {
+        host.client().afterRecord();
+        changedClaims.clear();
+        ownerChanges.clear();
+    }
+
+    private void install(View view) {
+        if (view instanceof View.OwnSessions sessions) {
+            own = sessions;
+        } else if (view instanceof View.Ended ended) {
+            claims.remove(ended.claim());
+            changedClaims.add(ended.claim());
+        } else if (view instanceof View.OfClaim claim) {
+            claims.put(claim.claim(), claim);
+            changedClaims.add(claim.claim());
+            fetchMissingValue(claim.claim());
+        } else if (view instanceof View.OwnedItem item) {
+            items.computeIfAbsent(item.owner(), any -> new TreeMap<>()).put(item.name(), item);
+            ownerChanges.add(new WorkState.OwnerChange(item.owner(), item.name()));
+        } else if (view instanceof View.LostItem lost) {
+            items.computeIfPresent(
+                    lost.owner(), (any, owned) -> owned.remove(lost.name()) != null && owned.isEmpty() ? null : owned);
+            ownerChanges.add(new WorkState.OwnerChange(lost.owner(), lost.name()));
+        }
+    }
+
+    private void fetchMissingValue(ClaimId claim) {
+        if (claims.get(claim) instanceof View.Taken taken && !taken.complete()) {
+            host.reads.ask(
+                    new Query.Value(taken.message().queue(), claim), false, RecipeHost.NEVER, (result, failure) -> {
+                        if (result instanceof Answer answer && taken.equals(claims.get(claim))) {
+                            answer.first(View.Taken.class).ifPresent(this::install);
+                            publish();
+                        }
+                    });
+        }
+    }
+
+    /** Returns all views, in the order of {@link Publisher#fullView}. */
+    List<View> all() {
+        List<View> all = new ArrayList<>(List.of(own));
+        new TreeMap<>(claims).forEach((claim, view) -> {
+            all.add(view);
+            all.addAll(items(claim));
+        });
+        return all;
+    }
+
+    // ---- Views
+
+    @Override
+    public long zxid() {
+        return zxid;
+    }
+
+    @Override
+    public List<Sessions.Session> ownSessions() {
+        return own.sessions();
+    }
+
+    @Override
+    public Sessions.@Nullable Session session(long id) {
+        for (Sessions.Session session : own.sessions()) {
+            if (session.id() == id) {
+                return session;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean isAnnounced(long session, boolean withOrigin) {
+        return own.announced().contains(session);
+    }
+
+    @Override
+    public boolean hasClaim(ClaimId claim) {
+        return claims.containsKey(claim);
+    }
+
+    /** A take seems to wait until its message's value has arrived. */
+    @Override
+    public View.OfClaim claim(ClaimId claim) {
+        View.OfClaim view = claims.get(claim);
+        if (view instanceof View.Taken taken && !taken.complete()) {
+            return new View.Present(claim);
+        }
+        return view == null ? new View.Ended(claim) : view;
+    }
+
+    @Override
+    public List<ClaimId> changedClaims() {
+        return changedClaims;
+    }
+
+    @Override
+    public View.@Nullable OwnedItem item(ClaimId worker, String name) {
+        return items.getOrDefault(worker, Map.of()).get(name);
+    }
+
+    @Override
+    public List<View.OwnedItem> items(ClaimId worker) {
+        return items.getOrDefault(worker, Map.of()).values().stream()
+                .sorted(Comparator.comparingLong(View.OwnedItem::id))
+                .toList();
+    }
+
+    @Override
+    public List<WorkState.OwnerChange> ownerChanges() {
+        return ownerChanges;
+    }
+
+    @Override
+    public void read(Query query, MountHost.Lane lane, Duration deadline, RecipeHost.Completion completion) {
+        host.client().runLocked(() -> host.reads.ask(query, true, deadline, completion));
+    }
+
+    @Override
+    public void fetch(Query query, RecipeHost.Completion completion) {
+        host.reads.ask(query, false, host.settings.proposeTimeout(), completion);
+    }
+
+    @Override
+    public Answer recent(Query query, Duration ageMax) {
+        return recent.get(query, ageMax);
+    }
+
+    @Override
+    public void follow(Query.Named query, Runnable listener) {
+        host.reads.follow(query, listener);
+    }
+
+    @Override
+    public void unfollow(Query.Named query, Runnable listener) {
+        host.reads.unfollow(query, listener);
+    }
+
+    @Override
+    public Answer followed(Query.Named query) {
+        return host.reads.followed(query);
+    }
+}

@@ -1,0 +1,57 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.recipes.internal.view.Answer;
+import io.zab.recipes.internal.view.Query;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** A client's last answers, for the methods that return no future; see {@link Mirror#recent}. */
+final class RecentAnswers {
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int QUERIES_MAX = 16_384;
+
+    private static final class Known {
+        volatile Answer answer = Answer.NONE;
+        CountDownLatch answered = new CountDownLatch(0);
+        long askedAt = Long.MIN_VALUE;
+    }
+
+    private record Lookup(Known known, CountDownLatch answered, long waitNanos) {}
+
+    private final RemoteHost host;
+    private final Map<Query, Known> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
+
+    RecentAnswers(RemoteHost host) {
+        this.host = host;
+    }
+
+    Answer get(Query query, Duration ageMax) {
+        Lookup lookup = host.client().callLocked(() -> refresh(query, ageMax));
+        if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.client())) {
+            host.platform.await(lookup.answered(), lookup.waitNanos());
+        }
+        return lookup.known().answer;
+    }
+
+    private Lookup refresh(Query query, Duration ageMax) {
+        Known known = leastRecentFirst.computeIfAbsent(query, any -> new Known());
+        if (leastRecentFirst.size() > QUERIES_MAX) {
+            leastRecentFirst.remove(leastRecentFirst.keySet().iterator().next());
+        }
+        long now = host.client().scheduler().now();
+        if (known.answered.getCount() == 0 && known.askedAt + ageMax.toNanos() <= now) {
+            known.askedAt = now;
+            known.answered = new CountDownLatch(1);
+            host.mirror.fetch(query, (result, failure) -> {
+                if (result instanceof Answer answer) {
+                    known.answer = answer;
+                }
+                known.answered.countDown();
+            });
+        }
+        return new Lookup(known, known.answered, host.uplink.isAnswering() ? known.askedAt + WAIT_NANOS - now : 0);
+    }
+}

@@ -1,0 +1,314 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.DeadlinePassedException;
+import io.zab.MountHost;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.PeerId;
+import io.zab.Timeouts;
+import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.client.Platform;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.View;
+import io.zab.recipes.internal.view.Views;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Runs an {@link Engine} without a node, through a server's {@link Gateway}. The public methods suit any thread. */
+public final class RemoteHost implements RecipeHost {
+    /** The capacity for the application's pending writes; see {@link Admission#weightOf}. */
+    private static final int WEIGHT_MAX = 16_384;
+
+    private static final int RECORD_BYTES_MAX = Link.FRAME_BYTES_MAX - Clients.FORWARD_BYTES;
+
+    /** As on a node, some rejections come later, so that a stage which retries at once cannot overflow its stack. */
+    private static final int DEFERRED_REJECTION_EVERY = 32;
+
+    final Platform platform;
+    final ClientSettings settings;
+    final Mirror mirror = new Mirror(this);
+    final Commands commands = new Commands(this);
+    final Reads reads = new Reads(this);
+    final Uplink uplink;
+
+    private final Engine engine;
+    private final Semaphore capacity = new Semaphore(WEIGHT_MAX, true);
+    private final AtomicInteger rejections = new AtomicInteger();
+    private volatile int payloadBytesMax = RECORD_BYTES_MAX;
+    private int id;
+    private long identity;
+    private boolean closed;
+
+    public RemoteHost(Platform platform, Link.Dialer dialer, ClientSettings settings) {
+        Checks.require(CommandRules.checkLease(Checks.nanos(settings.lease())));
+        this.platform = platform;
+        this.settings = settings;
+        this.uplink = new Uplink(this, dialer);
+        this.engine = new Engine(this);
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    RecipeClient client() {
+        return engine.client();
+    }
+
+    /** Begins to connect. Requests wait for the connection, up to their deadlines. */
+    public void start() {
+        client().runLocked(() -> {
+            useLabel(PeerId.of(PeerId.MAX));
+            uplink.tick();
+        });
+    }
+
+    private void useLabel(PeerId label) {
+        client().start(new Settings(
+                label,
+                settings.processId(),
+                settings.lease(),
+                false,
+                Timeouts.defaults(),
+                settings.proposeTimeout(),
+                () -> payloadBytesMax));
+    }
+
+    public ClientHealth health() {
+        return client().callLocked(uplink::health);
+    }
+
+    public boolean hasPendingCommands() {
+        return !client().callLocked(commands::isEmpty);
+    }
+
+    /** Closes the links, and fails what is pending. */
+    public void close() {
+        client().runLocked(() -> {
+            client().close("the client is closed");
+            closed = true;
+            uplink.close();
+            commands.close(client().closedException());
+            reads.close(client().closedException());
+        });
+    }
+
+    // ---- Under the monitor
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    int id() {
+        return id;
+    }
+
+    void setPayloadBytesMax(int bytes) {
+        payloadBytesMax = Math.min(bytes, RECORD_BYTES_MAX);
+    }
+
+    void onAttached(long asIdentity, Frame.Attached attached, List<View> views) {
+        boolean sameClient = id == 0 || (id == attached.client() && identity == asIdentity);
+        id = attached.client();
+        identity = asIdentity;
+        useLabel(Sessions.label(id));
+        reads.resume();
+        List<Runnable> completions = commands.resume(attached, sameClient);
+        boolean consistent = mirror.replace(attached.zxid(), views);
+        if (!sameClient) {
+            client().session()
+                    .abandon("the cluster was restored, the token lost a namespace, or the client was away too long");
+        } else if (!consistent) {
+            client().session().abandon("its servers disagree about a grant");
+        }
+        client().afterRestore();
+        completions.forEach(Runnable::run);
+    }
+
+    DeadlinePassedException deadlinePassed(Duration deadline) {
+        return new DeadlinePassedException(
+                "Not applied within " + deadline.toMillis() + " ms. Cause: " + uplink.problem());
+    }
+
+    /** It needs no timer, which a closed client does not have. */
+    void failLater(Completion completion, RuntimeException failure) {
+        platform.dispatchInternal(() -> client().runLocked(() -> completion.complete(null, failure)));
+    }
+
+    // ---- Requests
+
+    @Override
+    public Views remoteViews() {
+        return mirror;
+    }
+
+    /** Only a refutation uses the urgent lane. It is repeated until it is applied, and its completion is never called. */
+    @Override
+    public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        if (lane == MountHost.Lane.URGENT) {
+            client().runLocked(() -> commands.refute(record));
+        } else if (!submit(record, lane, deadline, completion)) {
+            if (lane == MountHost.Lane.DIRECT_WAITING && rejections.incrementAndGet() % DEFERRED_REJECTION_EVERY != 0) {
+                throw overloaded();
+            }
+            failLater(completion, overloaded());
+        }
+    }
+
+    @Override
+    public boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
+        return waitsForRoom()
+                ? submit(record, MountHost.Lane.PRIORITY, deadline, completion)
+                : RecipeHost.super.tryPropose(record, deadline, completion);
+    }
+
+    /** The future completes under the monitor. */
+    @Override
+    public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
+        CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+        Completion completion = (result, failure) -> {
+            if (failure == null) {
+                future.complete(result);
+            } else {
+                future.completeExceptionally(failure);
+            }
+        };
+        return submit(record, lane, NEVER, completion) ? future : CompletableFuture.failedFuture(overloaded());
+    }
+
+    /** Returns false if the client has no capacity. */
+    private boolean submit(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        if (record.length > payloadBytesMax) {
+            failLater(
+                    completion,
+                    new PayloadTooLargeException("Not applied: the request has " + record.length
+                            + " bytes, and the limit is " + payloadBytesMax + ". Send less at once"));
+            return true;
+        }
+        // Bulk writes must not shut out claims and releases, whose number has its own limits.
+        boolean exempt =
+                lane == MountHost.Lane.CONTROL || (lane == MountHost.Lane.PRIORITY && Admission.weightOf(record) == 1);
+        int weight = exempt ? 0 : Admission.weightOf(record);
+        if (!exempt && !reserve(weight, lane, deadline)) {
+            return false;
+        }
+        Completion releasing = (result, failure) -> {
+            capacity.release(weight);
+            completion.complete(result, failure);
+        };
+        client().runLocked(() -> {
+            if (closed) {
+                failLater(releasing, client().closedException());
+            } else {
+                commands.add(record, deadline, releasing);
+            }
+        });
+        return true;
+    }
+
+    private boolean reserve(int weight, MountHost.Lane lane, Duration deadline) {
+        try {
+            return capacity.tryAcquire(weight)
+                    || (lane == MountHost.Lane.DIRECT_WAITING
+                            && waitsForRoom()
+                            && capacity.tryAcquire(weight, Checks.nanos(deadline), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static OverloadedException overloaded() {
+        return new OverloadedException("Not applied: this client has " + WEIGHT_MAX
+                + " writes or 64 MiB pending. Back off and retry, or set zab.wait-for-room");
+    }
+
+    @Override
+    public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+        client().runLocked(() -> reads.barrier(deadline, completion));
+    }
+
+    @Override
+    public boolean waitsForRoom() {
+        return settings.waitForRoom();
+    }
+
+    @Override
+    public @Nullable String notReadyReason() {
+        return health().problem();
+    }
+
+    @Override
+    public boolean isActive() {
+        return true;
+    }
+
+    /** A server welcomes no client before this version is active. A later protocol version may report a higher one. */
+    @Override
+    public int activeVersion() {
+        return Feature.CLIENTS.version();
+    }
+
+    @Override
+    public boolean isReachable(int peer) {
+        return false;
+    }
+
+    // ---- The platform
+
+    @Override
+    public long nanoTime() {
+        return platform.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return platform.wallMillis();
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        platform.dispatch(task);
+    }
+
+    @Override
+    public void dispatchInternal(Runnable task) {
+        platform.dispatchInternal(task);
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return platform.stageExecutor();
+    }
+
+    @Override
+    public int callbackBacklog() {
+        return platform.callbackBacklog();
+    }
+
+    @Override
+    public void wakeUp() {
+        platform.wakeUp();
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        platform.fail(cause);
+    }
+
+    @Override
+    public boolean allowsBlocking() {
+        return platform.allowsBlocking();
+    }
+}

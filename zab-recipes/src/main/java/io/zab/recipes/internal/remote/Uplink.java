@@ -1,0 +1,323 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.View;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a client attached to a server that has a quorum. While its server passes no barrier, it dials further ones, and
+ * moves to the first that passes one. So neither a frozen server behind a balancer nor a short election costs a lease.
+ */
+final class Uplink {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    /** Time is counted in ticks: this many per lease, or per default lease if that is shorter. */
+    private static final int TICKS_PER_LEASE = 24;
+
+    private static final int PING_TICKS = 4;
+    private static final int SILENCE_TICKS = TICKS_PER_LEASE / 3;
+    private static final int SLOW_DIAL_TICKS = 4;
+    private static final int ATTEMPT_TICKS = 2 * TICKS_PER_LEASE;
+    private static final int ATTEMPTS_MAX = 8;
+
+    /** So many of the oldest attempts are not dropped for newer ones, because all handshakes may be slow. */
+    private static final int ATTEMPTS_KEPT = 2;
+
+    private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final RemoteHost host;
+    private final Link.Dialer dialer;
+    private final long tickNanos;
+    private final List<Attempt> attempts = new ArrayList<>();
+
+    /** The only link whose views count. */
+    private @Nullable Attempt chosen;
+
+    private boolean attached;
+    private String cluster = "";
+    private long identity;
+    private long generation;
+    private long attachments;
+    private int unfinishedAttaches;
+
+    private long ticks;
+    private long heardTick;
+    private long pingTick;
+    private long dialTick = -SLOW_DIAL_TICKS;
+    private long servedTick;
+    private long readyUntil;
+    private long nextWarningAt;
+    private String problem = "no server has answered yet";
+    private boolean refused;
+    private boolean wrongCluster;
+
+    Uplink(RemoteHost host, Link.Dialer dialer) {
+        this.host = host;
+        this.dialer = dialer;
+        this.tickNanos =
+                Math.min(host.settings.lease().toNanos(), ClientSettings.DEFAULT_LEASE.toNanos()) / TICKS_PER_LEASE;
+    }
+
+    boolean isAttached() {
+        return attached;
+    }
+
+    /** While this is false, new commands stay in the client, where their outcome cannot become unknown. */
+    boolean isAnswering() {
+        return attached && !isSilent();
+    }
+
+    private boolean isSilent() {
+        return ticks - heardTick >= (long) SILENCE_TICKS * Math.max(1, unfinishedAttaches);
+    }
+
+    String problem() {
+        return isAnswering() ? "the server is busy" : problem;
+    }
+
+    ClientHealth health() {
+        boolean ready = host.client().scheduler().now() < readyUntil;
+        return new ClientHealth(
+                attached && chosen != null ? chosen.link.address() : null,
+                ready ? null : problem(),
+                refused,
+                wrongCluster,
+                attachments);
+    }
+
+    void send(Frame frame) {
+        send(Frames.encode(frame));
+    }
+
+    /** Drops the frame unless the client is attached. */
+    void send(byte[] frame) {
+        if (attached && chosen != null) {
+            chosen.link.send(frame);
+        }
+    }
+
+    void sendBarrier(long number) {
+        if (attached) {
+            pingTick = ticks;
+            send(new Frame.Barrier(number));
+        }
+    }
+
+    void tick() {
+        if (host.isClosed()) {
+            return;
+        }
+        host.client().scheduler().after(tickNanos, this::tick);
+        boolean wasSilent = isSilent();
+        ticks++;
+        if (chosen != null && isSilent() && !wasSilent) {
+            problem = chosen.link.address() + " does not answer, or has no quorum";
+        }
+        if (chosen != null && ticks - pingTick >= PING_TICKS) {
+            pingTick = ticks;
+            chosen.link.send(Frames.encode(new Frame.Barrier(0)));
+        }
+        if (!attempts.isEmpty() && ticks - attempts.get(0).begunTick >= ATTEMPT_TICKS) {
+            attempts.get(0).fail("it did not answer");
+        }
+        dialIfNeeded();
+    }
+
+    private void dialIfNeeded() {
+        // Haste pays only while a lease can be saved, or to skip a dead address at the start.
+        boolean hurry = ticks - servedTick <= TICKS_PER_LEASE && (attachments > 0 || attempts.isEmpty());
+        if ((chosen == null || isSilent()) && ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)) {
+            dialTick = ticks;
+            if (attempts.size() == ATTEMPTS_MAX) {
+                attempts.get(ATTEMPTS_KEPT).drop();
+            }
+            attempts.add(new Attempt());
+        }
+    }
+
+    private void onServed() {
+        heardTick = ticks;
+        servedTick = ticks;
+        readyUntil = host.client().scheduler().now() + TICKS_PER_LEASE * tickNanos;
+        refused = false;
+        wrongCluster = false;
+        List.copyOf(attempts).forEach(Attempt::drop);
+    }
+
+    private void dropAll() {
+        List.copyOf(attempts).forEach(Attempt::drop);
+        if (chosen != null) {
+            chosen.drop();
+        }
+    }
+
+    void close() {
+        dropAll();
+        readyUntil = 0;
+        problem = "the client is closed";
+    }
+
+    private final class Attempt implements Link.Listener {
+        final long begunTick = ticks;
+        final Link link; private final long seenBefore = host.mirror.zxid();
+        private List<View> parts = new ArrayList<>();
+        private boolean dropped;
+
+        Attempt() {
+            ClientSettings settings = host.settings;
+            link = dialer.dial(this);
+            link.send(Frames.encode(new Frame.Hello(
+                    Frame.PROTOCOL,
+                    settings.token().get(),
+                    host.client().application(),
+                    settings.description(),
+                    settings.lease().toNanos())));
+        }
+
+        @Override
+        public void onFrame(byte[] bytes) {
+            try {
+                Frame frame = Frames.decode(bytes);
+                unlessDropped(() -> handle(frame, bytes.length));
+            } catch (IOException e) {
+                onClosed("it sent a malformed frame. Check that this is a zab server's client port");
+            }
+        }
+
+        @Override
+        public void onClosed(String cause) {
+            unlessDropped(() -> fail(cause));
+        }
+
+        /** It does not queue with the application's threads, because they could delay a renewal. */
+        private void unlessDropped(Runnable action) {
+            try {
+                synchronized (host.client()) {
+                    if (!dropped) {
+                        action.run();
+                    }
+                }
+            } catch (RuntimeException | Error e) {
+                // The views may be half installed, so the holds must not stay valid.
+                host.client().close("the client failed with " + e);
+                host.fail(e);
+            }
+        }
+
+        private void handle(Frame frame, int bytes) {
+            if (frame instanceof Frame.Bye bye) {
+                onBye(bye);
+            } else if (!equals(chosen)) {
+                if (frame instanceof Frame.Welcome welcome) {
+                    onWelcome(welcome);
+                } else {
+                    failOn(frame);
+                }
+            } else if (frame instanceof Frame.Part part) {
+                heardTick = attached ? heardTick : ticks;
+                parts.addAll(part.views());
+            } else if (!attached) {
+                if (frame instanceof Frame.Attached full) {
+                    onAttached(full);
+                } else {
+                    failOn(frame);
+                }
+            } else if (frame instanceof Frame.Update update) {
+                host.mirror.update(update, withParts(update.views()));
+            } else if (frame instanceof Frame.Reply reply) {
+                host.commands.onOutcome(reply.number(), reply.result().value(), null);
+            } else if (frame instanceof Frame.Rejected rejected) {
+                host.commands.onRejected(rejected);
+            } else if (frame instanceof Frame.Answered answered) {
+                host.mirror.advanceTo(answered.zxid());
+                host.reads.onAnswered(answered, bytes);
+            } else if (frame instanceof Frame.Passed passed) {
+                onServed();
+                host.setPayloadBytesMax(passed.payloadBytesMax());
+                host.mirror.advanceTo(passed.zxid());
+                host.reads.onPassed(passed);
+                host.commands.pump();
+            } else {
+                failOn(frame);
+            }
+        }
+
+        private List<View> withParts(List<View> last) {
+            List<View> all = parts;
+            parts = new ArrayList<>();
+            all.addAll(last);
+            return all;
+        }
+
+        private void onWelcome(Frame.Welcome welcome) {
+            wrongCluster = welcome.zxid() < seenBefore;
+            if (wrongCluster) {
+                fail(
+                        "its cluster is behind the one that this client has used, so fencing tokens would go back. Check zab.servers, or restart this process");
+                return;
+            }
+            if (!welcome.cluster().equals(cluster)) {
+                cluster = welcome.cluster();
+                identity++;
+            }
+            attempts.remove(this);
+            dropAll();
+            chosen = this;
+            heardTick = ticks;
+            unfinishedAttaches = Math.min(ATTEMPTS_MAX, unfinishedAttaches + 1);
+            host.setPayloadBytesMax(welcome.payloadBytesMax());
+            link.send(Frames.encode(new Frame.Attach(host.settings.secret(), identity, ++generation)));
+        }
+
+        private void onAttached(Frame.Attached full) {
+            LOG.info("Connected to {} as client {}", link.address(), Sessions.label(full.client()));
+            attached = true;
+            attachments++;
+            unfinishedAttaches = 0;
+            onServed();
+            host.onAttached(identity, full, withParts(full.views()));
+        }
+
+        private void onBye(Frame.Bye bye) {
+            identity += bye.reason() == Frame.Reason.NEW_IDENTITY && equals(chosen) ? 1 : 0;
+            refused = bye.reason() == Frame.Reason.REFUSED;
+            problem = link.address() + ": " + bye.message();
+            fail(bye.message());
+        }
+
+        private void failOn(Frame frame) {
+            fail("it sent an unexpected " + frame.getClass().getSimpleName());
+        }
+
+        void fail(String cause) {
+            // A refusal explains more than another server that is down.
+            problem = refused ? problem : link.address() + ": " + cause;
+            long now = host.client().scheduler().now();
+            if (equals(chosen)) {
+                LOG.info("The connection to {} has ended: {}", link.address(), cause);
+            } else if (now >= nextWarningAt && (refused || ticks - servedTick > SILENCE_TICKS)) {
+                nextWarningAt = now + WARNING_GAP_NANOS;
+                LOG.warn("This client has no server, and keeps trying. {}", problem);
+            }
+            drop();
+            dialIfNeeded();
+        }
+
+        void drop() {
+            dropped = true;
+            link.close();
+            attempts.remove(this);
+            if (equals(chosen)) {
+                chosen = null;
+                attached = false;
+            }
+        }
+    }
+}
