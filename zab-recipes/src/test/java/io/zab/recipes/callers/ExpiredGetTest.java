@@ -1,5 +1,6 @@
 package io.zab.recipes.callers;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static io.zab.recipes.callers.Callers.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A request stays pending after {@code get(timeout)} has expired, but a grant that no caller collects is given back.
  */
+@OnNodesAndClients
 class ExpiredGetTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.callers;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Results that several callers wait for. One caller that gives up must not silence the others. */
+@OnNodesAndClients
 class SharedResultsTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

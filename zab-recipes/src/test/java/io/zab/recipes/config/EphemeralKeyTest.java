@@ -1,5 +1,6 @@
 package io.zab.recipes.config;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static io.zab.recipes.config.Values.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Ephemeral keys, registrations and guarded writes under scripted faults. Node 2 owns them and node 1 watches. */
+@OnNodesAndClients
 class EphemeralKeyTest {
     private static final Duration PAST_EXPIRY = ScriptedCluster.LEASE.multipliedBy(2);
 

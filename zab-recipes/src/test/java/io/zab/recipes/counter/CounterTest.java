@@ -1,5 +1,6 @@
 package io.zab.recipes.counter;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+@OnNodesAndClients
 class CounterTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Counter counter = cluster.zab(2).counter("c");

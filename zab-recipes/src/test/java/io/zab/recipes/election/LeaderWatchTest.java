@@ -1,5 +1,6 @@
 package io.zab.recipes.election;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Payloads of candidates and listeners for the leader, on a scripted clock. */
+@OnNodesAndClients
 class LeaderWatchTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final List<String> seen = new ArrayList<>();
@@ -45,7 +47,7 @@ class LeaderWatchTest {
         Hold first = lead(1, "a:1");
         CompletableFuture<Hold> second = election(2).withPayload("b:2").campaign();
         assertThat(cluster.await(election(3).leaderInfo()))
-                .contains(new LeaderInfo(PeerId.of(1), first.token(), "a:1"));
+                .contains(new LeaderInfo(cluster.peer(1), first.token(), "a:1"));
         first.close();
         cluster.await(cluster.await(second).release());
         Hold plain = cluster.await(election(1).campaign());

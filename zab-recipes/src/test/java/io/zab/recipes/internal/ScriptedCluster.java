@@ -1,5 +1,8 @@
 package io.zab.recipes.internal;
 
+import java.util.concurrent.CountDownLatch;
+import io.zab.recipes.internal.remote.Gateway;
+import io.zab.recipes.internal.remote.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.DeadlinePassedException;
@@ -54,7 +57,15 @@ public final class ScriptedCluster {
 
     private final List<Committed> log = new ArrayList<>();
     private final Map<Integer, Node> nodes = new TreeMap<>();
-    private final boolean fastRelease;
+    private final boolean fastRelease; private final List<ScriptedClient> clients = new ArrayList<>();
+private final boolean onClients;
+private boolean running;
+
+/** What the gateways accept. */
+public final Map<String, Rights> tokens = new TreeMap<>(Map.of("any", new Rights("any", List.of(Rights.ANY), List.of(), 100)));
+
+public String clusterId = "first";
+
     private int version;
     private long now;
     private long epoch;
@@ -74,6 +85,8 @@ public final class ScriptedCluster {
         public int rejections;
         /** True: it acts as if no other node could connect. */
         public boolean standalone;
+/** True: its state must not be used. */
+public boolean suspended;
         /** How far its wall clock is ahead. */
         public Duration skew = Duration.ZERO;
 
@@ -84,7 +97,7 @@ public final class ScriptedCluster {
         private final Deque<Request> barriers = new ArrayDeque<>();
         private final Deque<Read> reads = new ArrayDeque<>();
         private final Deque<Runnable> callbacks = new ArrayDeque<>();
-        private int applied;
+        private int applied; private Gateway gateway; private ScriptedClient ownClient;
 
         private Node(int id) {
             this.id = id;
@@ -99,7 +112,13 @@ public final class ScriptedCluster {
                             () -> 1 << 20));
         }
 
-        @Override
+        public Gateway gateway() { if (gateway == null) { gateway = new Gateway(zab, () -> clusterId, tokens::get); } return gateway; }
+
+@Override public void await(CountDownLatch latch, long nanos) { if (!running) { run(); } }
+
+@Override public boolean isSuspended() { return suspended; }
+
+@Override
         public long nanoTime() {
             return Long.MAX_VALUE - 1_000_000_000 + now; // It wraps, as System.nanoTime may.
         }
@@ -164,7 +183,8 @@ public final class ScriptedCluster {
 
         /** Returns whether it did anything. */
         private boolean step() {
-            zab.client().poll();
+            while (ownClient != null && ownClient.step()) { zab.client().poll(); }
+zab.client().poll();
             if (!callbacksBlocked && !callbacks.isEmpty()) {
                 callbacks.remove().run();
             } else if (rejections > 0 && !proposals.isEmpty()) {
@@ -251,7 +271,9 @@ public final class ScriptedCluster {
     private ScriptedCluster(boolean fastRelease, int version) {
         this.version = version;
         this.fastRelease = fastRelease;
-        List.of(1, 2, 3).forEach(this::restart);
+        // A cluster serves no client before its upgrade.
+onClients = Boolean.TRUE.equals(OnNodesAndClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
+List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }
 
@@ -270,39 +292,45 @@ public final class ScriptedCluster {
     }
 
     public Engine zab(int id) {
-        return node(id).zab;
-    }
+        return onClients ? node(id).ownClient.zab : node(id).zab; }
+
+/** Returns how holders, runs and authors name {@link #zab}. */
+public PeerId peer(int id) { return zab(id).client().settings().self(); }
+
+/** Starts a client of a node, and lets it attach. */
+public ScriptedClient connect(int node, String token) {
+ScriptedClient client = new ScriptedClient(node(node), token, ++processes);
+clients.add(client); client.host.start(); run(); return client;
+}
 
     /** Replaces a follower's process by a new one, which replays the log. */
     public void restart(int id) {
-        nodes.put(id, new Node(id));
+        nodes.put(id, new Node(id)); if (onClients) { node(id).ownClient = new ScriptedClient(node(id), "any", ++processes); node(id).ownClient.host.start(); }
         if (leader != 0) {
-            zab(leader).client().onFollowerSync(id);
+            node(leader).zab.client().onFollowerSync(id);
         }
     }
 
     /** Starts a new epoch. The old leader learns of it only if it is connected. */
     public void elect(int id) {
         if (leader != 0 && node(leader).connected) {
-            zab(leader).client().onNotLeading();
+            node(leader).zab.client().onNotLeading();
         }
         run();
         leader = id;
         epoch++;
         counter = 0;
-        zab(id).client().onLeading(epoch);
+        node(id).zab.client().onLeading(epoch);
         run();
     }
 
     /** Runs until nothing is left to do at this instant. */
     public void run() {
-        boolean busy = true;
+        running = true; boolean busy = true;
         while (busy) {
             busy = false;
             for (Node node : nodes.values()) {
-                busy |= node.step();
-            }
-        }
+                busy |= node.step(); } for (ScriptedClient client : clients) { busy |= client.step(); } } running = false;
     }
 
     public void advance(Duration time) {
@@ -347,6 +375,6 @@ public final class ScriptedCluster {
     }
 
     public long usedBytes() {
-        return zab(leader).client().state().usedBytes();
+        return node(leader).zab.client().state().usedBytes();
     }
 }

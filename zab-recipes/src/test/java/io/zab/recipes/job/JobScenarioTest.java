@@ -1,5 +1,6 @@
 package io.zab.recipes.job;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@OnNodesAndClients
 class JobScenarioTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions DEFAULTS = JobOptions.defaults();
@@ -185,7 +187,7 @@ class JobScenarioTest {
         job.deploy(1, TEN_SECONDS, DEFAULTS);
         cluster.zab(1).job("new", TEN_SECONDS, DEFAULTS).launchWith(job.starter(1));
 
-        assertThat(job.status().nodes()).containsExactly(PeerId.of(1));
+        assertThat(job.status().nodes()).containsExactly(cluster.peer(1));
         assertThat(cluster.await(cluster.zab(1).jobControl("new").status())).isEmpty();
     }
 
@@ -210,11 +212,11 @@ class JobScenarioTest {
         job.advanceTo(19);
         cluster.node(2).connected = true;
         job.advanceTo(25);
-        assertThat(job.status().nodes()).containsExactly(PeerId.of(3));
+        assertThat(job.status().nodes()).containsExactly(cluster.peer(3));
 
         lost.end().accept(null);
         job.advanceTo(28);
-        assertThat(job.status().nodes()).containsExactly(PeerId.of(2), PeerId.of(3));
+        assertThat(job.status().nodes()).containsExactly(cluster.peer(2), cluster.peer(3));
     }
 
     @Test

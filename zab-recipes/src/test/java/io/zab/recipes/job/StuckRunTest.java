@@ -1,5 +1,6 @@
 package io.zab.recipes.job;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Ends runs whose tasks ignore their interrupts, by the maximum run time and by force. */
+@OnNodesAndClients
 class StuckRunTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions UNLIMITED = JobOptions.defaults();

@@ -1,5 +1,6 @@
 package io.zab.recipes.latch;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+@OnNodesAndClients
 class LatchTest {
     private static final Duration LONG = Duration.ofHours(1);
 

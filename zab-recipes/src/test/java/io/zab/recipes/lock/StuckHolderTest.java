@@ -1,5 +1,6 @@
 package io.zab.recipes.lock;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Forced releases and maximum hold times, on a scripted clock. */
+@OnNodesAndClients
 class StuckHolderTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -42,8 +44,8 @@ class StuckHolderTest {
         CompletableFuture<Boolean> released = lock(1).forceRelease(stuck.token());
         assertThat(cluster.advanceUntil(stuck.lost())).isZero();
         assertThat(cluster.await(lock(1).holders()))
-                .containsExactly(new Holder(PeerId.of(2), stuck.token(), 1, true, true));
-        assertThat(cluster.zab(1).client().state().isHeld(((SessionHold) stuck).claim(), 0, stuck.token()))
+                .containsExactly(new Holder(cluster.peer(2), stuck.token(), 1, true, true));
+        assertThat(cluster.node(1).zab.client().state().isHeld(((SessionHold) stuck).claim(), 0, stuck.token()))
                 .isFalse();
         assertThat(cluster.advanceUntil(overlap)).isEqualTo(SECOND);
         assertThat(overlap).isCompletedWithValue(false);
@@ -138,7 +140,7 @@ class StuckHolderTest {
         Revocable slots = cluster.zab(1).semaphore("slots", 1);
         assertThat(cluster.await(slots.forceRelease(second.token()))).isTrue();
         assertThat(cluster.await(slots.holders()))
-                .containsExactly(new Holder(PeerId.of(2), first.token(), 2, false, false));
+                .containsExactly(new Holder(cluster.peer(2), first.token(), 2, false, false));
         assertThat(cluster.usedBytes()).isEqualTo(bytes);
     }
 
@@ -152,7 +154,7 @@ class StuckHolderTest {
         Revocable lock = cluster.zab(1).readWriteLock("rw");
         assertThat(cluster.await(lock.forceRelease(reader.token()))).isTrue();
         assertThat(cluster.await(lock.holders()))
-                .containsExactly(new Holder(PeerId.of(3), cluster.await(writer).token(), 1, true, false));
+                .containsExactly(new Holder(cluster.peer(3), cluster.await(writer).token(), 1, true, false));
     }
 
     @Test

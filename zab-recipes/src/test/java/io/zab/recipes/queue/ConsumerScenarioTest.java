@@ -1,5 +1,6 @@
 package io.zab.recipes.queue;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Consumers under scripted time. Handlers run on the test's thread, so they can let time pass and inject faults. */
 @Timeout(120)
+@OnNodesAndClients
 class ConsumerScenarioTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final QueueStats EMPTY = new QueueStats(0, 0, 0, 0, 0);

@@ -1,5 +1,6 @@
 package io.zab.recipes.queue;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
 @Timeout(120)
+@OnNodesAndClients
 class CrashScenarioTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -281,7 +283,7 @@ class CrashScenarioTest {
         runHandlers();
 
         assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("", "");
-        assertThat(cluster.zab(1).client().state().version()).isEqualTo(2);
+        assertThat(cluster.node(1).zab.client().state().version()).isEqualTo(2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.zab.recipes.queue;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Queues under scripted time and faults. */
+@OnNodesAndClients
 class QueueScenarioTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -1,5 +1,6 @@
 package io.zab.recipes.queue;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@OnNodesAndClients
 class TimedOfferTest {
     private static final Duration DAY = Duration.ofDays(1);
 

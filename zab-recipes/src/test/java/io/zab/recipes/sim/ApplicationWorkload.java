@@ -85,10 +85,10 @@ final class ApplicationWorkload implements RecipeWorkload {
                 || !Boolean.TRUE.equals(entry.result())) {
             return;
         }
-        String service = serviceOf(entry.proposer());
+        String service = serviceOf(run.clients.homeOf(entry.proposer()));
         String owner = owners.computeIfAbsent(join.name(), job -> service);
         run.check(owner.equals(service), "OneOwner", "%s joined job %s of %s", service, join.name(), owner);
-        if (entry.proposer() == INVOICES_PEER) {
+        if (run.clients.homeOf(entry.proposer()) == INVOICES_PEER) {
             ReplicatedState state = run.reference().state();
             long session = join.runner().session();
             namespaces.put(session, state.applications().of(session).namespace());

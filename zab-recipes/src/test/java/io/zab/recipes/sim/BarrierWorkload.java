@@ -53,7 +53,7 @@ final class BarrierWorkload implements RecipeWorkload {
         waiting.keySet().removeIf(claim -> !run.reference().state().hasClaim(claim));
         if (entry.command(LogEntry.BARRIERS, COMMANDS) instanceof BarrierState.Command.Arrive arrive
                 && !(entry.result() instanceof Refusal)) {
-            waiting.put(arrive.claim(), entry.proposer());
+            waiting.put(arrive.claim(), run.clients.homeOf(entry.proposer()));
             if (waiting.size() == parties) {
                 run.count(Activity.BARRIER_TRIPS);
                 trips.put(entry.zxid(), new ArrayList<>(waiting.values()));

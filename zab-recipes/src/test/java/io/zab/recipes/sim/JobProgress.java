@@ -86,7 +86,7 @@ final class JobProgress {
         for (SimNode node : run.openNodes()) {
             // A session's nonce is its process's random id plus a small count.
             long count = nonce - node.zab().client().settings().processId();
-            if (node.id() == claimed.peer() && count > 0 && count < 10_000) {
+            if (node.id() == run.clients.homeOf(claimed.peer()) && count > 0 && count < 10_000) {
                 owedByToken.put(claimed.token(), new Owed(claimed, node));
             }
         }

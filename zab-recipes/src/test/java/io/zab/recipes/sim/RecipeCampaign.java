@@ -41,7 +41,7 @@ public final class RecipeCampaign {
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
             + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]"
-            + " [--membership] [--upgrade] [--saturated]";
+            + " [--membership] [--upgrade] [--saturated] [--clients]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
@@ -49,7 +49,7 @@ public final class RecipeCampaign {
     private int leases = 12;
     private boolean membership;
     private boolean upgrade;
-    private boolean saturated;
+    private boolean saturated; private boolean clients;
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -93,7 +93,7 @@ public final class RecipeCampaign {
                 case "trace" -> trace = true;
                 case "membership" -> membership = true;
                 case "upgrade" -> upgrade = true;
-                case "saturated" -> saturated = true;
+                case "saturated" -> saturated = true; case "clients" -> clients = true;
                 default -> plan = plan.with(option[0], value);
             }
         }
@@ -135,7 +135,7 @@ public final class RecipeCampaign {
         if (saturated) {
             recipes.saturateDuringTheFaults();
         }
-        if (upgrade) {
+        if (clients) { recipes.addClients(); } if (upgrade) {
             recipes.upgradeDuringTheFaults();
         }
         Simulation simulation = new Simulation(options, recipes, trace, kept);
@@ -162,7 +162,7 @@ public final class RecipeCampaign {
     String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
                 + " --leases=" + leases + (membership ? " --membership" : "") + (upgrade ? " --upgrade" : "")
-                + (saturated ? " --saturated" : "");
+                + (saturated ? " --saturated" : "") + (clients ? " --clients" : "");
     }
 
     Map<Activity, Long> counts() {

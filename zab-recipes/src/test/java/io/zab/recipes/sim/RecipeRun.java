@@ -53,7 +53,7 @@ final class RecipeRun implements Workload {
     private static final int FILLER_RECORDS = 40;
 
     final SplittableRandom random;
-    final WallClocks wallClocks = new WallClocks(this);
+    final ClientChecks clients = new ClientChecks(this); final WallClocks wallClocks = new WallClocks(this);
 
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     private final List<RecipeWorkload> workloads = new ArrayList<>();
@@ -71,7 +71,7 @@ final class RecipeRun implements Workload {
     private boolean fastRelease;
     private boolean fillsLog;
     private boolean upgrades;
-    private boolean saturated;
+    private boolean saturated; private boolean hasClients;
     private Violation violation;
 
     /** @param leases the least duration of the faults */
@@ -165,7 +165,7 @@ final class RecipeRun implements Workload {
     }
 
     private boolean missesAFollower(SimNode node) {
-        return node.zab().client().isLeading()
+        return node.server().client().isLeading()
                 && openNodes().stream().anyMatch(other -> !other.equals(node) && !node.isReachable(other.id()));
     }
 
@@ -191,7 +191,7 @@ final class RecipeRun implements Workload {
     /** Returns the result that a record must have. The first time, applies it to the reference and checks that. */
     Object resultOf(byte[] record, Transaction transaction) {
         if (transaction.zxid().value() > applied()) {
-            LogEntry entry = reference.apply(record, transaction);
+            LogEntry entry = clients.afterRecord(reference.apply(record, transaction));
             sessions.afterRecord(entry);
             workloads.forEach(workload -> workload.afterRecord(entry));
         }
@@ -208,7 +208,12 @@ final class RecipeRun implements Workload {
         saturated = true;
     }
 
-    boolean rejects(MountHost.Lane lane) {
+    /** Makes most processes use the recipes through a client, and the others through their node. */
+void addClients() { hasClients = true; }
+
+boolean hasClients() { return hasClients; }
+
+boolean rejects(MountHost.Lane lane) {
         boolean ordinary = lane == MountHost.Lane.DIRECT || lane == MountHost.Lane.DIRECT_WAITING;
         return saturated
                 && isLoaded()
@@ -244,7 +249,7 @@ final class RecipeRun implements Workload {
         long expected = SimNode.snapshotHash(reference.engine);
         for (SimNode node : openNodes()) {
             check(
-                    SimNode.snapshotHash(node.zab()) == expected,
+                    SimNode.snapshotHash(node.server()) == expected,
                     "SameState",
                     "%s differs from a replay of the log",
                     node);

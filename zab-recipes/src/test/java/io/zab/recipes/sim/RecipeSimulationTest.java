@@ -48,7 +48,7 @@ class RecipeSimulationTest {
         assertPasses(full ? "--seeds=101..500" : "--seeds=101..130");
         Set<Activity> rare = full ? Set.of() : Set.of(Activity.STALE_TICKS, Activity.LOST_RESULTS);
         assertExercised(Arrays.stream(Activity.values())
-                .filter(activity -> !rare.contains(activity))
+                .filter(activity -> !rare.contains(activity) && activity != Activity.CLIENT_MOVES)
                 .toArray(Activity[]::new));
     }
 
@@ -73,7 +73,12 @@ class RecipeSimulationTest {
         assertExercised(Activity.GRANTS, Activity.LOST_HOLDS, Activity.JOB_RUNS, Activity.INTERRUPTED_JOB_RUNS);
     }
 
-    @Test
+    @Test @Tag("long") void invariantsHoldOnClientsThatMoveBetweenServers() throws InterruptedException {
+assertPasses("--clients", "--seeds=1..15", "--peers=3", "--leases=6");
+assertExercised(Activity.CLIENT_MOVES, Activity.GRANTS, Activity.EXPIRIES, Activity.ACKS, Activity.WATCH_EVENTS, Activity.ITEM_STARTS, Activity.JOB_RUNS);
+}
+
+@Test
     void replayLineRepeatsTheRun() throws InterruptedException {
         Plan plan = Plan.of(5).peers(2);
         Simulation original = campaign.simulation(plan, null, 1);

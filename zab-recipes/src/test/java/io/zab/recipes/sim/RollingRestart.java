@@ -133,7 +133,7 @@ final class RollingRestart {
 
     private SimNode leader() {
         return run.openNodes().stream()
-                .filter(node -> node.zab().client().isLeading())
+                .filter(node -> node.server().client().isLeading())
                 .findFirst()
                 .orElse(null);
     }

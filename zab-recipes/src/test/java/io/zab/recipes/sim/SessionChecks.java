@@ -58,7 +58,7 @@ final class SessionChecks {
             private void noteOwner() {
                 Lease lease = client.session().usableLease();
                 if (lease != null && owners.putIfAbsent(lease.session(), new Owner(node, lease)) == null) {
-                    node.leaseBound.onLease(lease);
+                    if (!client.isRemote()) { node.leaseBound.onLease(lease); }
                     run.note(node.id(), "has session", new Zxid(lease.session()).toString());
                 }
             }
@@ -78,7 +78,7 @@ final class SessionChecks {
             Known before = known.get(session.id());
             if (before == null || !before.session().equals(session)) {
                 known.put(session.id(), new Known(session, run.now()));
-                run.note(session.peer(), session.isSuspected() ? "session suspected" : "session open", name(session));
+                run.note(run.clients.homeOf(session.peer()), session.isSuspected() ? "session suspected" : "session open", name(session));
                 if (before != null && !session.isSuspected()) {
                     run.count(Activity.REFUTATIONS);
                 }
@@ -100,7 +100,7 @@ final class SessionChecks {
 
     private void onEnd(Known ended, LogEntry entry) {
         Sessions.Session session = ended.session();
-        run.note(session.peer(), "session ended", name(session));
+        run.note(run.clients.homeOf(session.peer()), "session ended", name(session));
         run.check(
                 !isValid(session) || (entry.isFor(LogEntry.TICK) && !run.clocksAreSound()),
                 "LapseBeforeExpiry",

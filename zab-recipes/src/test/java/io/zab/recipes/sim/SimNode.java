@@ -1,5 +1,7 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.remote.Gateway;
+import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
@@ -43,7 +45,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     private ProcessHost host;
     private Engine engine;
     private RecipeClient client;
-    private Object lastResult;
+    private Gateway gateway; private RemoteHost remote; private Object lastResult;
     private long polls;
     private boolean closing;
 
@@ -52,7 +54,12 @@ final class SimNode implements ProcessClient, RecipeHost {
         this.leaseBound = new LeaseBound(run, this);
     }
 
-    Engine zab() {
+    /** Returns the recipes that the application uses. */
+Engine zab() { return remote == null ? engine : remote.engine(); }
+
+Gateway gateway() { return gateway; }
+
+Engine server() {
         return engine;
     }
 
@@ -133,7 +140,8 @@ final class SimNode implements ProcessClient, RecipeHost {
         client = engine.client();
         client.start(run.settings(host.peer()));
         new InstanceReporter(client, () -> "host", "test").start();
-        run.onStart(this);
+        if (run.hasClients()) { gateway = new Gateway(engine, () -> "simulated", token -> SimClient.RIGHTS);
+if (!run.oneIn(4)) { remote = new SimClient(run, this, run.settings(host.peer())).host; remote.start(); } } run.onStart(this);
     }
 
     @Override
@@ -158,7 +166,9 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     @Override
     public void onClosing() {
-        closing = true;
+        closing = true; if (remote != null) { close(remote.engine().client()); } close(client); }
+
+private static void close(RecipeClient client) {
         client.close("the node is closed");
         if (!client.hasManagedTasks()) {
             client.endSession();
@@ -254,8 +264,8 @@ final class SimNode implements ProcessClient, RecipeHost {
         long poll = ++polls;
         after(nanos, () -> {
             if (poll == polls) {
-                long wait = client.poll();
-                if (wait != Long.MAX_VALUE) {
+                long wait = Math.min(client.poll(), remote == null ? Long.MAX_VALUE : zab().client().poll());
+                if (wait != Long.MAX_VALUE && (remote == null || poll == polls)) {
                     pollAfter(wait);
                 }
             }

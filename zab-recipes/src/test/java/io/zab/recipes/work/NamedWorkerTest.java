@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Workers with stable names, and the grace period. */
+@OnNodesAndClients
 class NamedWorkerTest extends ScriptedGroup {
     private static final Duration GRACE = Duration.ofSeconds(20);
 
@@ -185,7 +187,7 @@ class NamedWorkerTest extends ScriptedGroup {
         SessionHold kept = (SessionHold) ledger.hold(three.items().iterator().next());
         SessionHold other = (SessionHold) ledger.hold(one.items().iterator().next());
         stop(3, Stop.DRAIN);
-        WorkState work = cluster.zab(1).workState();
+        WorkState work = cluster.node(1).zab.workState();
         byte[] plan = work.encode(
                 new WorkCommand.Plan(List.of(new WorkCommand.Move(kept.item(), kept.token(), other.claim()))));
         cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (result, failure) -> {});
@@ -205,7 +207,7 @@ class NamedWorkerTest extends ScriptedGroup {
         cluster.await(group(1).remove("a"));
         advanceMillis(21_000);
         assertThat(cluster.usedBytes()).isEqualTo(idle);
-        assertThat(cluster.zab(1).workState().indexes()).isEmpty();
+        assertThat(cluster.node(1).zab.workState().indexes()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Work groups under crashes, lapses, leader changes and snapshot catch-up. */
+@OnNodesAndClients
 class WorkFailoverTest extends ScriptedGroup {
     /** Ends a node's process: it stops communicating, and its holds no longer count. */
     private void kill(int node) {
@@ -28,7 +30,7 @@ class WorkFailoverTest extends ScriptedGroup {
     private void reportGone(int node, int to) {
         cluster.zab(to)
                 .client()
-                .onPeerGone(node, cluster.zab(to).client().state().zxid());
+                .onPeerGone(node, cluster.node(to).zab.client().state().zxid());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Placement, balance, limits and bad input, without faults. */
+@OnNodesAndClients
 class WorkGroupTest extends ScriptedGroup {
     @Test
     void itemIsUnownedUntilAWorkerJoins() {
@@ -34,12 +36,12 @@ class WorkGroupTest extends ScriptedGroup {
                         new Assignment(
                                 "a",
                                 1,
-                                Optional.of(PeerId.of(2)),
+                                Optional.of(cluster.peer(2)),
                                 ledger.hold("a").token()),
                         new Assignment(
                                 "b",
                                 2,
-                                Optional.of(PeerId.of(2)),
+                                Optional.of(cluster.peer(2)),
                                 ledger.hold("b").token()));
     }
 

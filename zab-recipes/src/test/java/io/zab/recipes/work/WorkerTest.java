@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Drain, close, and handlers that throw or hang. A handler hangs by advancing the cluster from within its call. */
+@OnNodesAndClients
 class WorkerTest extends ScriptedGroup {
     @Test
     void drainStopsItemsUnderValidHoldsAndTakesNoNewOnes() {

@@ -50,7 +50,7 @@ final class InstanceList {
                     Row.sortable(peer),
                     searched,
                     () -> Row.object(
-                            "node", peer,
+                            "node", (long) Sessions.label((int) peer).value(),
                             "application", orNull(application),
                             "namespace", orNull(description.namespace()),
                             "host", orNull(description.host()),
@@ -140,7 +140,7 @@ final class InstanceList {
                         && rejection.key().equals(entry.key())
                         && found.size() < LISTED_MAX) {
                     found.add(Row.object(
-                            "node", row.key(),
+                            "node", (long) Sessions.label(row.key().intValue()).value(),
                             "application", orNull(instance.application()),
                             "host", orNull(instance.host()),
                             "error", showsValues ? rejection.error() : null));

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * @param token called for each connection, under the client's monitor
  * @param secret securely random, and new in each process. It proves the client's identity when it changes servers
  * @param processId another random number, which is not secret
- * @param description shown to operators, such as the host and the release
+ * @param description the host, a space and the release, for the list of instances; empty to stay out of that list
  */
 public record ClientSettings(
         Supplier<String> token,

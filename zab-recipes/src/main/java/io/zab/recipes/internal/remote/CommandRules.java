@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.state.Instances;
+import io.zab.recipes.internal.queue.MessageHistory;
+import java.util.Objects;
 import static io.zab.MountHost.Lane.CONTROL;
 import static io.zab.MountHost.Lane.DIRECT;
 import static io.zab.MountHost.Lane.PRIORITY;
@@ -46,7 +50,7 @@ final class CommandRules {
 
     static {
         checked(Sessions.Command.Open.class, CONTROL, (open, rights) -> checkLease(open.leaseNanos()));
-        owned(Sessions.Command.Close.class, CONTROL);
+        checked(Instances.Describe.class, PRIORITY, CommandRules::checkDescription); owned(Sessions.Command.Close.class, CONTROL);
         owned(Sessions.Command.Withdraw.class, CONTROL);
         checked(
                 NameOrigins.Announce.class,
@@ -80,7 +84,7 @@ final class CommandRules {
         owned(QueueCommand.Nack.class, CONTROL);
         owned(QueueCommand.Extend.class, CONTROL);
         owned(AttemptCommand.Fail.class, CONTROL);
-        owned(AttemptCommand.Lose.class, CONTROL);
+        owned(MessageHistory.Fail.class, CONTROL); owned(AttemptCommand.Lose.class, CONTROL);
         owned(DeliveryLimits.Command.Begin.class, CONTROL);
 
         checked(ConfigCommand.Commit.class, DIRECT, CommandRules::checkCommit);
@@ -135,7 +139,11 @@ final class CommandRules {
                 : Refusal.invalid("the lease is " + Duration.ofNanos(nanos) + ". Use at most one hour on a client");
     }
 
-    private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights rights) {
+    private static @Nullable Refusal checkDescription(Instances.Describe describe, Rights rights) {
+return describe.rejections().stream().map(rejection -> rights.checkName(rejection.key())).filter(Objects::nonNull).findFirst().orElse(rights.checkApplication(new Application(describe.application(), "", describe.namespace())));
+}
+
+private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights rights) {
         for (ConfigCommand.Operation operation : commit.operations()) {
             Refusal refusal = checkOperation(operation, rights);
             if (refusal != null) {

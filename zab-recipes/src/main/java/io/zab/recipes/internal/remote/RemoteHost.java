@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.state.Instances;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
@@ -48,7 +49,7 @@ public final class RemoteHost implements RecipeHost {
     private volatile int payloadBytesMax = RECORD_BYTES_MAX;
     private int id;
     private long identity;
-    private boolean closed;
+    private boolean closed; private Instances.@Nullable Describe described;
 
     public RemoteHost(Platform platform, Link.Dialer dialer, ClientSettings settings) {
         Checks.require(CommandRules.checkLease(Checks.nanos(settings.lease())));
@@ -134,7 +135,21 @@ public final class RemoteHost implements RecipeHost {
         }
         client().afterRestore();
         completions.forEach(Runnable::run);
-    }
+if (mirror.ownSessions().isEmpty()) {
+described = null; // The cluster forgets it when a client without a session detaches.
+}
+}
+
+/** Keeps this client's entry in the operators' list of instances current. */
+void describe() {
+String text = settings.description();
+int space = text.lastIndexOf(' ');
+Instances.Describe current = client().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
+if (!text.isEmpty() && !current.equals(described) && !client().isClosed()) {
+described = current;
+commands.add(client().state().instances().encode(current), NEVER, (result, failure) -> { if (failure != null && !(failure instanceof PayloadTooLargeException)) { described = null; } });
+}
+}
 
     DeadlinePassedException deadlinePassed(Duration deadline) {
         return new DeadlinePassedException(

@@ -243,7 +243,7 @@ final class Uplink {
                 host.setPayloadBytesMax(passed.payloadBytesMax());
                 host.mirror.advanceTo(passed.zxid());
                 host.reads.onPassed(passed);
-                host.commands.pump();
+                host.commands.pump(); host.describe();
             } else {
                 failOn(frame);
             }

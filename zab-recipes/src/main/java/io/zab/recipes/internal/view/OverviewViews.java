@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.view;
 
+import io.zab.recipes.job.JobStatus;
+import java.util.Map;
+import java.util.TreeMap;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.job.JobViews;
@@ -27,10 +30,13 @@ public final class OverviewViews {
         Set<String> listed = query.listed().map(TreeSet::new).orElse(null);
         Overview overview = node.overview(namespace, name -> listed == null || listed.contains(name));
         List<View> parts = new ArrayList<>();
-        parts.add(new View.Totals(overview.totals(), overview.jobTotals(), overview.truncated()));
-        overview.locks().forEach(lock -> parts.add(new View.LockSummary(lock)));
-        overview.queues().forEach(queue -> parts.add(new View.QueueSummary(queue)));
-        overview.workGroups().forEach(group -> parts.add(new View.GroupSummary(group)));
+        Overview.Totals totals = overview.totals(); Overview.JobTotals jobs = overview.jobTotals();
+Map<JobStatus.Outcome, Long> runs = new TreeMap<>();
+for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) { runs.put(outcome, jobs.runs(outcome)); }
+parts.add(new View.Totals(totals.holders(), totals.waiters(), totals.messages(), totals.owned(), totals.unowned(), jobs.running(), jobs.paused(), jobs.undeployed(), runs, overview.truncated()));
+        overview.locks().forEach(lock -> parts.add(new View.LockSummary(lock.name(), lock.kind(), lock.holders(), lock.waiters())));
+        overview.queues().forEach(queue -> parts.add(new View.QueueSummary(queue.name(), queue.stats(), queue.leased())));
+        overview.workGroups().forEach(group -> parts.add(new View.GroupSummary(group.name(), group.owned(), group.unowned(), group.items())));
         overview.jobs()
                 .forEach(job -> parts.add(Objects.requireNonNull(node.jobState().info(namespace.full(job.name())))));
         return new Answer(parts);
@@ -40,19 +46,18 @@ public final class OverviewViews {
         return answer.first(View.Totals.class)
                 .map(totals -> new Overview(
                         answer.all(View.LockSummary.class)
-                                .map(View.LockSummary::lock)
+                                .map(lock -> new Overview.Lock(lock.name(), lock.kind(), lock.holders(), lock.waiters()))
                                 .toList(),
                         answer.all(View.QueueSummary.class)
-                                .map(View.QueueSummary::queue)
+                                .map(queue -> new Overview.Queue(queue.name(), queue.stats(), queue.leased()))
                                 .toList(),
                         answer.all(View.GroupSummary.class)
-                                .map(View.GroupSummary::group)
+                                .map(group -> new Overview.Group(group.name(), group.owned(), group.unowned(), group.items()))
                                 .toList(),
                         answer.all(View.JobInfo.class)
                                 .map(job -> JobViews.status(job, namespace))
                                 .toList(),
-                        totals.totals(),
-                        totals.jobs(),
+                        new Overview.Totals(totals.holders(), totals.waiters(), totals.messages(), totals.owned(), totals.unowned()), new Overview.JobTotals(totals.running(), totals.paused(), totals.undeployed(), totals.runs()),
                         totals.truncated()));
     }
 }

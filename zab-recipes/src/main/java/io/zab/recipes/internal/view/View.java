@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.view;
 
+import io.zab.recipes.job.JobStatus;
+import java.util.Map;
 import io.zab.PeerId;
 import io.zab.Tag;
 import io.zab.recipes.Overview;
@@ -152,14 +154,14 @@ public sealed interface View {
     record WatchPosition(long revision, boolean reset, boolean more) implements View {}
 
     @Tag(34)
-    record Totals(Overview.Totals totals, Overview.JobTotals jobs, boolean truncated) implements View {}
+    record Totals(Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters, QueueStats messages, Map<PeerId, Integer> owned, int unowned, Map<PeerId, Integer> running, int paused, int undeployed, Map<JobStatus.Outcome, Long> runs, boolean truncated) implements View {}
 
     @Tag(35)
-    record LockSummary(Overview.Lock lock) implements View {}
+    record LockSummary(String name, Overview.LockKind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters) implements View {}
 
     @Tag(36)
-    record QueueSummary(Overview.Queue queue) implements View {}
+    record QueueSummary(String name, QueueStats stats, Map<PeerId, Integer> leased) implements View {}
 
     @Tag(37)
-    record GroupSummary(Overview.Group group) implements View {}
+    record GroupSummary(String name, Map<PeerId, Integer> owned, int unowned, List<Assignment> items) implements View {}
 }
