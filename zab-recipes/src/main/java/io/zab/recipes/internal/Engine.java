@@ -1,8 +1,8 @@
 package io.zab.recipes.internal;
 
-import io.zab.recipes.Limits;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
 import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
@@ -99,7 +99,9 @@ public final class Engine {
                 state, host, Objects.requireNonNullElseGet(host.remoteViews(), () -> new NodeViews(this, state)));
         locks = state.add(new LockState(state));
         queues = state.add(new QueueState(state, new DeadLetterLog(client)));
-configState = state.add(new ConfigState(state)); config = new ConfigHandle(client, configState); client.observe(new LockKeySweeper(client, configState, locks));
+        configState = state.add(new ConfigState(state));
+        config = new ConfigHandle(client, configState);
+        client.observe(new LockKeySweeper(client, configState, locks));
         work = state.add(new WorkState(state));
         counters = state.add(new CounterState(state));
         latchState = state.add(new LatchState(state));
@@ -169,9 +171,12 @@ configState = state.add(new ConfigState(state)); config = new ConfigHandle(clien
         return client.isRemote();
     }
 
-    public long limitBytes() { Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO); return limit.isEmpty() ? Limits.TOTAL_BYTES : limit.amount(); }
+    public long limitBytes() {
+        Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO);
+        return limit.isEmpty() ? Limits.TOTAL_BYTES : limit.amount();
+    }
 
-public long usedBytes() {
+    public long usedBytes() {
         return client.views().recent(new Query.UsedBytes(), Duration.ZERO).amount();
     }
 

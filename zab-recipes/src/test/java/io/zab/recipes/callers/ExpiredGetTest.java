@@ -1,12 +1,12 @@
 package io.zab.recipes.callers;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static io.zab.recipes.callers.Callers.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueOptions;

@@ -1,9 +1,9 @@
 package io.zab.recipes.callers;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;

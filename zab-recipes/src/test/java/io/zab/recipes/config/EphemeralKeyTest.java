@@ -1,12 +1,12 @@
 package io.zab.recipes.config;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static io.zab.recipes.config.Values.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

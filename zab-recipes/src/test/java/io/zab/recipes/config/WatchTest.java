@@ -1,6 +1,5 @@
 package io.zab.recipes.config;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static io.zab.recipes.config.Values.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +18,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Watches and the change log under scripted faults. Node 1 writes and node 2 watches. */
-@OnNodesAndClients
 class WatchTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final ConfigStore writer = cluster.zab(1).config();

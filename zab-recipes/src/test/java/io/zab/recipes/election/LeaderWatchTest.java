@@ -1,13 +1,12 @@
 package io.zab.recipes.election;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.PeerId;
 import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,62 +1,84 @@
 package io.zab.recipes.internal;
 
-import java.util.ArrayList;
 import io.zab.recipes.internal.remote.ClientSettings;
-import java.time.Duration;
 import io.zab.recipes.internal.remote.Gateway;
 import io.zab.recipes.internal.remote.Link;
-import java.util.List;
 import io.zab.recipes.internal.remote.Pipe;
 import io.zab.recipes.internal.remote.RemoteHost;
-import java.util.function.Supplier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
+
 /** A client of a {@link ScriptedCluster}. It uses the wall clock and the callback queue of one node. */
 public final class ScriptedClient {
-public record Wire(Pipe up, Pipe down) {
-public void hold() { up.held = true; down.held = true; }
+    public record Wire(Pipe up, Pipe down) {
+        public void hold() {
+            up.held = true;
+            down.held = true;
+        }
 
-public void reset() { up.reset(); down.reset(); }
-}
+        public void reset() {
+            up.reset();
+            down.reset();
+        }
+    }
 
-public final RemoteHost host;
-public final Engine zab;
-public String token;
+    public final RemoteHost host;
+    public final Engine zab;
+    public String token;
 
-/** The gateway that it dials next. */
-public Supplier<Gateway> server;
+    /** The gateway that it dials next. */
+    public Supplier<Gateway> server;
 
-/** Its latest link. */
-public Wire wire;
+    /** Its latest link. */
+    public Wire wire;
 
-/** True: it neither runs nor receives. */
-public boolean paused;
+    /** True: it neither runs nor receives. */
+    public boolean paused;
 
-private final List<Wire> wires = new ArrayList<>();
+    private final List<Wire> wires = new ArrayList<>();
 
-ScriptedClient(ScriptedCluster.Node node, String firstToken, long process) {
-token = firstToken;
-server = node::gateway;
-host = new RemoteHost(node, this::dial, new ClientSettings(() -> token, new UUID(0, process), process << 32, ScriptedCluster.LEASE, Duration.ofSeconds(10), false, firstToken.equals("any") ? "" : "host 1.0"));
-zab = host.engine();
-}
+    ScriptedClient(ScriptedCluster.Node node, String firstToken, long process) {
+        token = firstToken;
+        server = node::gateway;
+        host = new RemoteHost(
+                node,
+                this::dial,
+                new ClientSettings(
+                        () -> token,
+                        new UUID(0, process),
+                        process << 32,
+                        ScriptedCluster.LEASE,
+                        Duration.ofSeconds(10),
+                        false,
+                        firstToken.equals("any") ? "" : "host 1.0"));
+        zab = host.engine();
+    }
 
-private Link dial(Link.Listener listener) {
-wire = new Wire(new Pipe("server"), new Pipe("client"));
-wire.up.receiver = server.get().accept(wire.down);
-wire.down.receiver = listener;
-wires.add(wire);
-return wire.up;
-}
+    private Link dial(Link.Listener listener) {
+        wire = new Wire(new Pipe("server"), new Pipe("client"));
+        wire.up.receiver = server.get().accept(wire.down);
+        wire.down.receiver = listener;
+        wires.add(wire);
+        return wire.up;
+    }
 
-/** Returns whether it did anything. */
-boolean step() {
-if (paused) { return false; }
-zab.client().poll();
-boolean busy = false;
-for (Wire each : List.copyOf(wires)) {
-if (each.up.deliver() || each.down.deliver()) { busy = true; }
-else if (each.up.isClosed() && each.down.isClosed() && !each.up.held && !each.down.held) { wires.remove(each); }
-}
-return busy;
-}
+    /** Returns whether it did anything. */
+    boolean step() {
+        if (paused) {
+            return false;
+        }
+        zab.client().poll();
+        boolean busy = false;
+        for (Wire each : List.copyOf(wires)) {
+            if (each.up.deliver() || each.down.deliver()) {
+                busy = true;
+            } else if (each.up.isClosed() && each.down.isClosed() && !each.up.held && !each.down.held) {
+                wires.remove(each);
+            }
+        }
+        return busy;
+    }
 }

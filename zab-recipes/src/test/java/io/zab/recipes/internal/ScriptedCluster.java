@@ -1,8 +1,5 @@
 package io.zab.recipes.internal;
 
-import java.util.concurrent.CountDownLatch;
-import io.zab.recipes.internal.remote.Gateway;
-import io.zab.recipes.internal.remote.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.DeadlinePassedException;
@@ -15,6 +12,8 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.remote.Gateway;
+import io.zab.recipes.internal.remote.Rights;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Three engines on one ideal log, with one thread and a clock that the test advances. Node 1 leads at first. The lease
@@ -57,14 +57,16 @@ public final class ScriptedCluster {
 
     private final List<Committed> log = new ArrayList<>();
     private final Map<Integer, Node> nodes = new TreeMap<>();
-    private final boolean fastRelease; private final List<ScriptedClient> clients = new ArrayList<>();
-private final boolean onClients;
-private boolean running;
+    private final boolean fastRelease;
+    private final List<ScriptedClient> clients = new ArrayList<>();
+    private final boolean onClients;
+    private boolean running;
 
-/** What the gateways accept. */
-public final Map<String, Rights> tokens = new TreeMap<>(Map.of("any", new Rights("any", List.of(Rights.ANY), List.of(), 100)));
+    /** What the gateways accept. */
+    public final Map<String, Rights> tokens =
+            new TreeMap<>(Map.of("any", new Rights("any", List.of(Rights.ANY), List.of(), 100)));
 
-public String clusterId = "first";
+    public String clusterId = "first";
 
     private int version;
     private long now;
@@ -85,8 +87,8 @@ public String clusterId = "first";
         public int rejections;
         /** True: it acts as if no other node could connect. */
         public boolean standalone;
-/** True: its state must not be used. */
-public boolean suspended;
+        /** True: its state must not be used. */
+        public boolean suspended;
         /** How far its wall clock is ahead. */
         public Duration skew = Duration.ZERO;
 
@@ -97,7 +99,9 @@ public boolean suspended;
         private final Deque<Request> barriers = new ArrayDeque<>();
         private final Deque<Read> reads = new ArrayDeque<>();
         private final Deque<Runnable> callbacks = new ArrayDeque<>();
-        private int applied; private Gateway gateway; private ScriptedClient ownClient;
+        private int applied;
+        private Gateway gateway;
+        private ScriptedClient ownClient;
 
         private Node(int id) {
             this.id = id;
@@ -112,13 +116,26 @@ public boolean suspended;
                             () -> 1 << 20));
         }
 
-        public Gateway gateway() { if (gateway == null) { gateway = new Gateway(zab, () -> clusterId, tokens::get); } return gateway; }
+        public Gateway gateway() {
+            if (gateway == null) {
+                gateway = new Gateway(zab, () -> clusterId, tokens::get);
+            }
+            return gateway;
+        }
 
-@Override public void await(CountDownLatch latch, long nanos) { if (!running) { run(); } }
+        @Override
+        public void await(CountDownLatch latch, long nanos) {
+            if (!running) {
+                run();
+            }
+        }
 
-@Override public boolean isSuspended() { return suspended; }
+        @Override
+        public boolean isSuspended() {
+            return suspended;
+        }
 
-@Override
+        @Override
         public long nanoTime() {
             return Long.MAX_VALUE - 1_000_000_000 + now; // It wraps, as System.nanoTime may.
         }
@@ -183,8 +200,8 @@ public boolean suspended;
 
         /** Returns whether it did anything. */
         private boolean step() {
-            while (ownClient != null && ownClient.step()) { zab.client().poll(); }
-zab.client().poll();
+
+            zab.client().poll();
             if (!callbacksBlocked && !callbacks.isEmpty()) {
                 callbacks.remove().run();
             } else if (rejections > 0 && !proposals.isEmpty()) {
@@ -251,6 +268,12 @@ zab.client().poll();
                     .forEach(each -> complete(each.request(), null, new ResultLostException("skipped")));
             stalled = false;
             run();
+            if (onClients) {
+                // The client has lost its connection, and dials again.
+                for (int step = 0; step < 100 && ownClient.host.health().server() == null; step++) {
+                    advance(Duration.ofNanos(STEP_NANOS));
+                }
+            }
         }
 
         public byte[] snapshot() throws IOException {
@@ -272,8 +295,8 @@ zab.client().poll();
         this.version = version;
         this.fastRelease = fastRelease;
         // A cluster serves no client before its upgrade.
-onClients = Boolean.TRUE.equals(OnNodesAndClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
-List.of(1, 2, 3).forEach(this::restart);
+        onClients = Boolean.TRUE.equals(OnNodesAndClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
+        List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }
 
@@ -292,20 +315,30 @@ List.of(1, 2, 3).forEach(this::restart);
     }
 
     public Engine zab(int id) {
-        return onClients ? node(id).ownClient.zab : node(id).zab; }
+        return onClients ? node(id).ownClient.zab : node(id).zab;
+    }
 
-/** Returns how holders, runs and authors name {@link #zab}. */
-public PeerId peer(int id) { return zab(id).client().settings().self(); }
+    /** Returns how holders, runs and authors name {@link #zab}. */
+    public PeerId peer(int id) {
+        return zab(id).client().settings().self();
+    }
 
-/** Starts a client of a node, and lets it attach. */
-public ScriptedClient connect(int node, String token) {
-ScriptedClient client = new ScriptedClient(node(node), token, ++processes);
-clients.add(client); client.host.start(); run(); return client;
-}
+    /** Starts a client of a node, and lets it attach. */
+    public ScriptedClient connect(int node, String token) {
+        ScriptedClient client = new ScriptedClient(node(node), token, ++processes);
+        clients.add(client);
+        client.host.start();
+        run();
+        return client;
+    }
 
     /** Replaces a follower's process by a new one, which replays the log. */
     public void restart(int id) {
-        nodes.put(id, new Node(id)); if (onClients) { node(id).ownClient = new ScriptedClient(node(id), "any", ++processes); node(id).ownClient.host.start(); }
+        nodes.put(id, new Node(id));
+        if (onClients) {
+            node(id).ownClient = new ScriptedClient(node(id), "any", ++processes);
+            node(id).ownClient.host.start();
+        }
         if (leader != 0) {
             node(leader).zab.client().onFollowerSync(id);
         }
@@ -326,11 +359,19 @@ clients.add(client); client.host.start(); run(); return client;
 
     /** Runs until nothing is left to do at this instant. */
     public void run() {
-        running = true; boolean busy = true;
+        running = true;
+        boolean busy = true;
         while (busy) {
             busy = false;
             for (Node node : nodes.values()) {
-                busy |= node.step(); } for (ScriptedClient client : clients) { busy |= client.step(); } } running = false;
+                busy |= node.step();
+                busy |= node.ownClient != null && node.ownClient.step();
+            }
+            for (ScriptedClient client : clients) {
+                busy |= client.step();
+            }
+        }
+        running = false;
     }
 
     public void advance(Duration time) {

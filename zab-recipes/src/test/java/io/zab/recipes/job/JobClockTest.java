@@ -1,6 +1,5 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.internal.ScriptedCluster;
@@ -10,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@OnNodesAndClients
 class JobClockTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final Duration YEAR = Duration.ofDays(365);

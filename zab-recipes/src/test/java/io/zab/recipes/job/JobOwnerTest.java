@@ -1,6 +1,5 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-@OnNodesAndClients
 class JobOwnerTest {
     private static final Schedule OFTEN = Schedule.every(Duration.ofSeconds(10));
     private static final Schedule DAILY = Schedule.every(Duration.ofDays(1));

@@ -1,6 +1,5 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.zab.NotAppliedException;
-import io.zab.PeerId;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
@@ -28,7 +26,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-@OnNodesAndClients
 class JobScenarioTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions DEFAULTS = JobOptions.defaults();

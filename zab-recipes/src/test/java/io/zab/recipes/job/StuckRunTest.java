@@ -1,10 +1,10 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NotAppliedException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.job.JobStatus.Outcome;

@@ -1,6 +1,5 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.internal.ScriptedCluster;
@@ -11,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@OnNodesAndClients
 class UnlaunchedRunTest {
     private static final Schedule SCHEDULE = Schedule.every(Duration.ofSeconds(20));
     private static final JobOptions DEFAULTS = JobOptions.defaults();

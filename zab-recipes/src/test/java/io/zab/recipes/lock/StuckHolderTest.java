@@ -1,14 +1,13 @@
 package io.zab.recipes.lock;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.OutcomeUnknownException;
-import io.zab.PeerId;
 import io.zab.recipes.Hold;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.SessionHold;
 import java.io.IOException;
@@ -154,7 +153,8 @@ class StuckHolderTest {
         Revocable lock = cluster.zab(1).readWriteLock("rw");
         assertThat(cluster.await(lock.forceRelease(reader.token()))).isTrue();
         assertThat(cluster.await(lock.holders()))
-                .containsExactly(new Holder(cluster.peer(3), cluster.await(writer).token(), 1, true, false));
+                .containsExactly(
+                        new Holder(cluster.peer(3), cluster.await(writer).token(), 1, true, false));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.zab.recipes.queue;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -9,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.zab.recipes.queue;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.ResultLostException;
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.zab.recipes.queue;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.zab.Codec;
 import io.zab.ResultLostException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.DataInput;
 import java.io.DataOutput;

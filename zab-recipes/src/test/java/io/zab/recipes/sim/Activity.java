@@ -38,8 +38,8 @@ enum Activity {
     COUNTER_HISTORIES,
     LATCH_PASSES,
     BARRIER_TRIPS,
-/** Clients that attached again under their id. Only runs with clients have them. */
-CLIENT_MOVES,
+    /** Clients that attached again under their id. Only runs with clients have them. */
+    CLIENT_MOVES,
     /** Runs that ended with a held lock and an idle log. */
     IDLE_PERIODS
 }

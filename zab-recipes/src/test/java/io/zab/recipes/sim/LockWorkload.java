@@ -140,7 +140,8 @@ final class LockWorkload implements RecipeWorkload {
         long before = leaders.put(node, leader).map(LeaderInfo::token).orElse(0L);
         leader.ifPresent(next -> run.check(
                 next.token() > before
-                        && next.payload().equals("at " + run.clients.homeOf(next.peer().value())),
+                        && next.payload()
+                                .equals("at " + run.clients.homeOf(next.peer().value())),
                 "LeadersInOrder",
                 "%s saw %s after token %d",
                 node,

@@ -49,7 +49,8 @@ public final class RecipeCampaign {
     private int leases = 12;
     private boolean membership;
     private boolean upgrade;
-    private boolean saturated; private boolean clients;
+    private boolean saturated;
+    private boolean clients;
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -93,7 +94,8 @@ public final class RecipeCampaign {
                 case "trace" -> trace = true;
                 case "membership" -> membership = true;
                 case "upgrade" -> upgrade = true;
-                case "saturated" -> saturated = true; case "clients" -> clients = true;
+                case "saturated" -> saturated = true;
+                case "clients" -> clients = true;
                 default -> plan = plan.with(option[0], value);
             }
         }
@@ -135,7 +137,10 @@ public final class RecipeCampaign {
         if (saturated) {
             recipes.saturateDuringTheFaults();
         }
-        if (clients) { recipes.addClients(); } if (upgrade) {
+        if (clients) {
+            recipes.addClients();
+        }
+        if (upgrade) {
             recipes.upgradeDuringTheFaults();
         }
         Simulation simulation = new Simulation(options, recipes, trace, kept);

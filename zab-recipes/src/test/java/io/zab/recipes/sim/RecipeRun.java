@@ -53,7 +53,8 @@ final class RecipeRun implements Workload {
     private static final int FILLER_RECORDS = 40;
 
     final SplittableRandom random;
-    final ClientChecks clients = new ClientChecks(this); final WallClocks wallClocks = new WallClocks(this);
+    final ClientChecks clients = new ClientChecks(this);
+    final WallClocks wallClocks = new WallClocks(this);
 
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     private final List<RecipeWorkload> workloads = new ArrayList<>();
@@ -71,7 +72,8 @@ final class RecipeRun implements Workload {
     private boolean fastRelease;
     private boolean fillsLog;
     private boolean upgrades;
-    private boolean saturated; private boolean hasClients;
+    private boolean saturated;
+    private boolean hasClients;
     private Violation violation;
 
     /** @param leases the least duration of the faults */
@@ -209,11 +211,15 @@ final class RecipeRun implements Workload {
     }
 
     /** Makes most processes use the recipes through a client, and the others through their node. */
-void addClients() { hasClients = true; }
+    void addClients() {
+        hasClients = true;
+    }
 
-boolean hasClients() { return hasClients; }
+    boolean hasClients() {
+        return hasClients;
+    }
 
-boolean rejects(MountHost.Lane lane) {
+    boolean rejects(MountHost.Lane lane) {
         boolean ordinary = lane == MountHost.Lane.DIRECT || lane == MountHost.Lane.DIRECT_WAITING;
         return saturated
                 && isLoaded()

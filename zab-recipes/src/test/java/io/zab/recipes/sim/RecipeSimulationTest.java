@@ -73,12 +73,21 @@ class RecipeSimulationTest {
         assertExercised(Activity.GRANTS, Activity.LOST_HOLDS, Activity.JOB_RUNS, Activity.INTERRUPTED_JOB_RUNS);
     }
 
-    @Test @Tag("long") void invariantsHoldOnClientsThatMoveBetweenServers() throws InterruptedException {
-assertPasses("--clients", "--seeds=1..15", "--peers=3", "--leases=6");
-assertExercised(Activity.CLIENT_MOVES, Activity.GRANTS, Activity.EXPIRIES, Activity.ACKS, Activity.WATCH_EVENTS, Activity.ITEM_STARTS, Activity.JOB_RUNS);
-}
+    @Test
+    @Tag("long")
+    void invariantsHoldOnClientsThatMoveBetweenServers() throws InterruptedException {
+        assertPasses("--clients", "--seeds=1..15", "--peers=3", "--leases=6");
+        assertExercised(
+                Activity.CLIENT_MOVES,
+                Activity.GRANTS,
+                Activity.EXPIRIES,
+                Activity.ACKS,
+                Activity.WATCH_EVENTS,
+                Activity.ITEM_STARTS,
+                Activity.JOB_RUNS);
+    }
 
-@Test
+    @Test
     void replayLineRepeatsTheRun() throws InterruptedException {
         Plan plan = Plan.of(5).peers(2);
         Simulation original = campaign.simulation(plan, null, 1);

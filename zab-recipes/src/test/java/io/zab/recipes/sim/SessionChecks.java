@@ -58,7 +58,9 @@ final class SessionChecks {
             private void noteOwner() {
                 Lease lease = client.session().usableLease();
                 if (lease != null && owners.putIfAbsent(lease.session(), new Owner(node, lease)) == null) {
-                    if (!client.isRemote()) { node.leaseBound.onLease(lease); }
+                    if (!client.isRemote()) {
+                        node.leaseBound.onLease(lease);
+                    }
                     run.note(node.id(), "has session", new Zxid(lease.session()).toString());
                 }
             }
@@ -78,7 +80,10 @@ final class SessionChecks {
             Known before = known.get(session.id());
             if (before == null || !before.session().equals(session)) {
                 known.put(session.id(), new Known(session, run.now()));
-                run.note(run.clients.homeOf(session.peer()), session.isSuspected() ? "session suspected" : "session open", name(session));
+                run.note(
+                        run.clients.homeOf(session.peer()),
+                        session.isSuspected() ? "session suspected" : "session open",
+                        name(session));
                 if (before != null && !session.isSuspected()) {
                     run.count(Activity.REFUTATIONS);
                 }

@@ -1,7 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.remote.Gateway;
-import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
@@ -19,6 +17,8 @@ import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.console.InstanceReporter;
+import io.zab.recipes.internal.remote.Gateway;
+import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.runtime.compare.StateHash;
 import io.zab.testkit.sim.ProcessClient;
 import io.zab.testkit.sim.ProcessHost;
@@ -45,7 +45,9 @@ final class SimNode implements ProcessClient, RecipeHost {
     private ProcessHost host;
     private Engine engine;
     private RecipeClient client;
-    private Gateway gateway; private RemoteHost remote; private Object lastResult;
+    private Gateway gateway;
+    private RemoteHost remote;
+    private Object lastResult;
     private long polls;
     private boolean closing;
 
@@ -55,11 +57,15 @@ final class SimNode implements ProcessClient, RecipeHost {
     }
 
     /** Returns the recipes that the application uses. */
-Engine zab() { return remote == null ? engine : remote.engine(); }
+    Engine zab() {
+        return remote == null ? engine : remote.engine();
+    }
 
-Gateway gateway() { return gateway; }
+    Gateway gateway() {
+        return gateway;
+    }
 
-Engine server() {
+    Engine server() {
         return engine;
     }
 
@@ -140,8 +146,14 @@ Engine server() {
         client = engine.client();
         client.start(run.settings(host.peer()));
         new InstanceReporter(client, () -> "host", "test").start();
-        if (run.hasClients()) { gateway = new Gateway(engine, () -> "simulated", token -> SimClient.RIGHTS);
-if (!run.oneIn(4)) { remote = new SimClient(run, this, run.settings(host.peer())).host; remote.start(); } } run.onStart(this);
+        if (run.hasClients()) {
+            gateway = new Gateway(engine, () -> "simulated", token -> SimClient.RIGHTS);
+            if (!run.oneIn(4)) {
+                remote = new SimClient(run, this, run.settings(host.peer())).host;
+                remote.start();
+            }
+        }
+        run.onStart(this);
     }
 
     @Override
@@ -166,9 +178,14 @@ if (!run.oneIn(4)) { remote = new SimClient(run, this, run.settings(host.peer())
 
     @Override
     public void onClosing() {
-        closing = true; if (remote != null) { close(remote.engine().client()); } close(client); }
+        closing = true;
+        if (remote != null) {
+            close(remote.engine().client());
+        }
+        close(client);
+    }
 
-private static void close(RecipeClient client) {
+    private static void close(RecipeClient client) {
         client.close("the node is closed");
         if (!client.hasManagedTasks()) {
             client.endSession();
@@ -264,7 +281,9 @@ private static void close(RecipeClient client) {
         long poll = ++polls;
         after(nanos, () -> {
             if (poll == polls) {
-                long wait = Math.min(client.poll(), remote == null ? Long.MAX_VALUE : zab().client().poll());
+                long wait = Math.min(
+                        client.poll(),
+                        remote == null ? Long.MAX_VALUE : zab().client().poll());
                 if (wait != Long.MAX_VALUE && (remote == null || poll == polls)) {
                     pollAfter(wait);
                 }

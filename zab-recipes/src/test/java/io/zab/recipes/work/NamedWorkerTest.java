@@ -1,10 +1,10 @@
 package io.zab.recipes.work;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.MountHost;
+import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.work.WorkCommand;

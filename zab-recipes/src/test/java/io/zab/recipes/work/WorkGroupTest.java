@@ -1,16 +1,15 @@
 package io.zab.recipes.work;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.PeerId;
 import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.OnNodesAndClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.zab.recipes.work;
 
-import io.zab.recipes.internal.OnNodesAndClients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NodeClosedException;
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.OnNodesAndClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

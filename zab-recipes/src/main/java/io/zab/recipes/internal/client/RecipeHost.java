@@ -40,16 +40,14 @@ public interface RecipeHost extends Platform {
             Duration proposeTimeout,
             IntSupplier payloadBytesMax) {}
 
-
     /** Returns the maximum heap; {@link Long#MAX_VALUE} if it has no limit. Any thread. */
     default long heapBytes() {
         return Long.MAX_VALUE;
-}
+    }
 
     /** Returns the views of a client; null on a node. */
     default @Nullable Views remoteViews() {
         return null;
-
     }
 
     /** Returns the ids of the voters, as far as this node knows. */

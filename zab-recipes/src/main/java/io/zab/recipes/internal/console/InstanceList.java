@@ -140,10 +140,14 @@ final class InstanceList {
                         && rejection.key().equals(entry.key())
                         && found.size() < LISTED_MAX) {
                     found.add(Row.object(
-                            "node", (long) Sessions.label(row.key().intValue()).value(),
-                            "application", orNull(instance.application()),
-                            "host", orNull(instance.host()),
-                            "error", showsValues ? rejection.error() : null));
+                            "node",
+                            (long) Sessions.label(row.key().intValue()).value(),
+                            "application",
+                            orNull(instance.application()),
+                            "host",
+                            orNull(instance.host()),
+                            "error",
+                            showsValues ? rejection.error() : null));
                 }
             }
         }

@@ -123,7 +123,10 @@ public final class PreparedOffer {
     }
 
     private Answer load() {
-        return client.views().recent(new Query.QueueLoad(queue(), client.isRemote() ? Integer.MAX_VALUE : 0), QueueRequests.FORECAST_AGE);
+        return client.views()
+                .recent(
+                        new Query.QueueLoad(queue(), client.isRemote() ? Integer.MAX_VALUE : 0),
+                        QueueRequests.FORECAST_AGE);
     }
 
     /**
@@ -156,7 +159,7 @@ public final class PreparedOffer {
                     keys += next.key == null ? 0 : times;
                     heap += times * next.heapBytes();
                     refusal = next.checkBounds(messages, bytes, keys);
-refusal = refusal != null ? refusal : first.checkMemory(heap, load);
+                    refusal = refusal != null ? refusal : first.checkMemory(heap, load);
                 }
                 accepted += refusal == null ? 1 : 0;
             }

@@ -46,10 +46,12 @@ public final class QueueViews {
     }
 
     public static Answer load(ReplicatedState state, QueueState queues, String name, int freeBytesMax) {
-// The budget, quota and margin have no closed form together.
-long free = 0;
-for (long step = Integer.highestOneBit(freeBytesMax); step > 0; step /= 2) { free += state.checkMemory(name, free + step) == null ? step : 0; }
-QueueIndex index = queues.indexOf(name);
+        // The budget, quota and margin have no closed form together.
+        long free = 0;
+        for (long step = Integer.highestOneBit(freeBytesMax); step > 0; step /= 2) {
+            free += state.checkMemory(name, free + step) == null ? step : 0;
+        }
+        QueueIndex index = queues.indexOf(name);
         return Answer.of(new View.QueueLoad(
                 index.messages(),
                 index.bytes(),

@@ -1,9 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.state.Application;
-import io.zab.recipes.internal.state.Instances;
-import io.zab.recipes.internal.queue.MessageHistory;
-import java.util.Objects;
 import static io.zab.MountHost.Lane.CONTROL;
 import static io.zab.MountHost.Lane.DIRECT;
 import static io.zab.MountHost.Lane.PRIORITY;
@@ -19,9 +15,12 @@ import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.AttemptCommand;
 import io.zab.recipes.internal.queue.DeliveryLimits;
+import io.zab.recipes.internal.queue.MessageHistory;
 import io.zab.recipes.internal.queue.OwnBoundsCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.TimedOffers;
+import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.state.Instances;
 import io.zab.recipes.internal.state.NameOrigins;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.Sessions;
@@ -31,6 +30,7 @@ import io.zab.recipes.internal.work.WorkExtension;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,8 @@ final class CommandRules {
 
     static {
         checked(Sessions.Command.Open.class, CONTROL, (open, rights) -> checkLease(open.leaseNanos()));
-        checked(Instances.Describe.class, PRIORITY, CommandRules::checkDescription); owned(Sessions.Command.Close.class, CONTROL);
+        checked(Instances.Describe.class, PRIORITY, CommandRules::checkDescription);
+        owned(Sessions.Command.Close.class, CONTROL);
         owned(Sessions.Command.Withdraw.class, CONTROL);
         checked(
                 NameOrigins.Announce.class,
@@ -84,7 +85,8 @@ final class CommandRules {
         owned(QueueCommand.Nack.class, CONTROL);
         owned(QueueCommand.Extend.class, CONTROL);
         owned(AttemptCommand.Fail.class, CONTROL);
-        owned(MessageHistory.Fail.class, CONTROL); owned(AttemptCommand.Lose.class, CONTROL);
+        owned(MessageHistory.Fail.class, CONTROL);
+        owned(AttemptCommand.Lose.class, CONTROL);
         owned(DeliveryLimits.Command.Begin.class, CONTROL);
 
         checked(ConfigCommand.Commit.class, DIRECT, CommandRules::checkCommit);
@@ -140,10 +142,14 @@ final class CommandRules {
     }
 
     private static @Nullable Refusal checkDescription(Instances.Describe describe, Rights rights) {
-return describe.rejections().stream().map(rejection -> rights.checkName(rejection.key())).filter(Objects::nonNull).findFirst().orElse(rights.checkApplication(new Application(describe.application(), "", describe.namespace())));
-}
+        return describe.rejections().stream()
+                .map(rejection -> rights.checkName(rejection.key()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(rights.checkApplication(new Application(describe.application(), "", describe.namespace())));
+    }
 
-private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights rights) {
+    private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights rights) {
         for (ConfigCommand.Operation operation : commit.operations()) {
             Refusal refusal = checkOperation(operation, rights);
             if (refusal != null) {
@@ -170,6 +176,8 @@ private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights
         } else if (query instanceof Query.NamespaceConflict conflict) {
             return rights.checkApplication(conflict.application());
         }
-        return query instanceof Query.Time || query instanceof Query.UsedBytes || query instanceof Query.LimitBytes ? null : FORBIDDEN;
+        return query instanceof Query.Time || query instanceof Query.UsedBytes || query instanceof Query.LimitBytes
+                ? null
+                : FORBIDDEN;
     }
 }

@@ -75,9 +75,12 @@ final class Connection implements Gateway.Accepted {
         this.link = link;
     }
 
-    @Override public @Nullable Rights rights() { return isAuthenticated() ? caller().rights() : null; }
+    @Override
+    public @Nullable Rights rights() {
+        return isAuthenticated() ? caller().rights() : null;
+    }
 
-private boolean isAuthenticated() {
+    private boolean isAuthenticated() {
         return caller != null;
     }
 

@@ -24,7 +24,8 @@ public final class Gateway {
     /** The server's end of a link. */
     public interface Accepted extends Link.Listener {
         /** Returns null until the client's token is accepted. */
-@Nullable Rights rights();
+        @Nullable
+        Rights rights();
     }
 
     final Engine engine;
@@ -148,7 +149,9 @@ public final class Gateway {
 
     /** Silence is counted in rounds, so that a pause of this process does not count as the clients' silence. */
     private void patrol() {
-        if (closed) { return; }
+        if (closed) {
+            return;
+        }
         long gap = 2 * node.settings().timeouts().heartbeat().toNanos();
         Set<String> attaching = new TreeSet<>();
         for (Connection connection : List.copyOf(connections)) {
@@ -171,7 +174,11 @@ public final class Gateway {
     void detach(int client, long generation) {
         if (node.state().clients().isAttached(client, generation) && !node.isClosed()) {
             var detach = new Clients.Command.Detach(client, generation);
-            admission.urgently(detach, detach, (result, failure) -> { if (failure != null) { node.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation)); } });
+            admission.urgently(detach, detach, (result, failure) -> {
+                if (failure != null) {
+                    node.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));
+                }
+            });
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.state.Instances;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
@@ -15,6 +14,7 @@ import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.state.Instances;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.view.View;
 import io.zab.recipes.internal.view.Views;
@@ -49,7 +49,8 @@ public final class RemoteHost implements RecipeHost {
     private volatile int payloadBytesMax = RECORD_BYTES_MAX;
     private int id;
     private long identity;
-    private boolean closed; private Instances.@Nullable Describe described;
+    private boolean closed;
+    private Instances.@Nullable Describe described;
 
     public RemoteHost(Platform platform, Link.Dialer dialer, ClientSettings settings) {
         Checks.require(CommandRules.checkLease(Checks.nanos(settings.lease())));
@@ -135,21 +136,26 @@ public final class RemoteHost implements RecipeHost {
         }
         client().afterRestore();
         completions.forEach(Runnable::run);
-if (mirror.ownSessions().isEmpty()) {
-described = null; // The cluster forgets it when a client without a session detaches.
-}
-}
+        if (mirror.ownSessions().isEmpty()) {
+            described = null; // The cluster forgets it when a client without a session detaches.
+        }
+    }
 
-/** Keeps this client's entry in the operators' list of instances current. */
-void describe() {
-String text = settings.description();
-int space = text.lastIndexOf(' ');
-Instances.Describe current = client().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
-if (!text.isEmpty() && !current.equals(described) && !client().isClosed()) {
-described = current;
-commands.add(client().state().instances().encode(current), NEVER, (result, failure) -> { if (failure != null && !(failure instanceof PayloadTooLargeException)) { described = null; } });
-}
-}
+    /** Keeps this client's entry in the operators' list of instances current. */
+    void describe() {
+        String text = settings.description();
+        int space = text.lastIndexOf(' ');
+        Instances.Describe current =
+                client().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
+        if (!text.isEmpty() && !current.equals(described) && !client().isClosed()) {
+            described = current;
+            commands.add(client().state().instances().encode(current), NEVER, (result, failure) -> {
+                if (failure != null && !(failure instanceof PayloadTooLargeException)) {
+                    described = null;
+                }
+            });
+        }
+    }
 
     DeadlinePassedException deadlinePassed(Duration deadline) {
         return new DeadlinePassedException(

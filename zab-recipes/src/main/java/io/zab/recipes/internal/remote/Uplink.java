@@ -166,7 +166,8 @@ final class Uplink {
 
     private final class Attempt implements Link.Listener {
         final long begunTick = ticks;
-        final Link link; private final long seenBefore = host.mirror.zxid();
+        final Link link;
+        private final long seenBefore = host.mirror.zxid();
         private List<View> parts = new ArrayList<>();
         private boolean dropped;
 
@@ -243,7 +244,8 @@ final class Uplink {
                 host.setPayloadBytesMax(passed.payloadBytesMax());
                 host.mirror.advanceTo(passed.zxid());
                 host.reads.onPassed(passed);
-                host.commands.pump(); host.describe();
+                host.commands.pump();
+                host.describe();
             } else {
                 failOn(frame);
             }

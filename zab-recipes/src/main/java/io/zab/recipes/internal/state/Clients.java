@@ -216,7 +216,10 @@ public final class Clients extends RecipeState<Clients.Command> {
     private void detach(int client) {
         Row row = rows.require((long) client);
         replace(client, new Row(row.key(), row.namespaces(), 0, row.generation(), row.applied()));
-        state.sessions().of(client).forEach(state.sessions()::suspect); if (state.sessions().of(client).isEmpty()) { state.instances().apply(new Instances.Forget(client)); }
+        state.sessions().of(client).forEach(state.sessions()::suspect);
+        if (state.sessions().of(client).isEmpty()) {
+            state.instances().apply(new Instances.Forget(client));
+        }
         state.timers().start(this, client, RETENTION_NANOS);
     }
 
@@ -224,7 +227,8 @@ public final class Clients extends RecipeState<Clients.Command> {
     protected void onTimer(long id) {
         if (state.sessions().of((int) id).isEmpty()) {
             forgetResults((int) id, Long.MAX_VALUE);
-            replace((int) id, null); state.instances().apply(new Instances.Forget((int) id));
+            replace((int) id, null);
+            state.instances().apply(new Instances.Forget((int) id));
         } else {
             state.timers().start(this, id, RETENTION_NANOS);
         }

@@ -1,19 +1,19 @@
 package io.zab.recipes.internal.view;
 
-import io.zab.recipes.job.JobStatus;
-import java.util.Map;
-import java.util.TreeMap;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.job.JobViews;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.job.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Splits an {@link Overview} into the parts of an answer, and joins them again. */
@@ -30,13 +30,31 @@ public final class OverviewViews {
         Set<String> listed = query.listed().map(TreeSet::new).orElse(null);
         Overview overview = node.overview(namespace, name -> listed == null || listed.contains(name));
         List<View> parts = new ArrayList<>();
-        Overview.Totals totals = overview.totals(); Overview.JobTotals jobs = overview.jobTotals();
-Map<JobStatus.Outcome, Long> runs = new TreeMap<>();
-for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) { runs.put(outcome, jobs.runs(outcome)); }
-parts.add(new View.Totals(totals.holders(), totals.waiters(), totals.messages(), totals.owned(), totals.unowned(), jobs.running(), jobs.paused(), jobs.undeployed(), runs, overview.truncated()));
-        overview.locks().forEach(lock -> parts.add(new View.LockSummary(lock.name(), lock.kind(), lock.holders(), lock.waiters())));
-        overview.queues().forEach(queue -> parts.add(new View.QueueSummary(queue.name(), queue.stats(), queue.leased())));
-        overview.workGroups().forEach(group -> parts.add(new View.GroupSummary(group.name(), group.owned(), group.unowned(), group.items())));
+        Overview.Totals totals = overview.totals();
+        Overview.JobTotals jobs = overview.jobTotals();
+        Map<JobStatus.Outcome, Long> runs = new TreeMap<>();
+        for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) {
+            runs.put(outcome, jobs.runs(outcome));
+        }
+        parts.add(new View.Totals(
+                totals.holders(),
+                totals.waiters(),
+                totals.messages(),
+                totals.owned(),
+                totals.unowned(),
+                jobs.running(),
+                jobs.paused(),
+                jobs.undeployed(),
+                runs,
+                overview.truncated()));
+        overview.locks()
+                .forEach(lock ->
+                        parts.add(new View.LockSummary(lock.name(), lock.kind(), lock.holders(), lock.waiters())));
+        overview.queues()
+                .forEach(queue -> parts.add(new View.QueueSummary(queue.name(), queue.stats(), queue.leased())));
+        overview.workGroups()
+                .forEach(group ->
+                        parts.add(new View.GroupSummary(group.name(), group.owned(), group.unowned(), group.items())));
         overview.jobs()
                 .forEach(job -> parts.add(Objects.requireNonNull(node.jobState().info(namespace.full(job.name())))));
         return new Answer(parts);
@@ -46,18 +64,26 @@ parts.add(new View.Totals(totals.holders(), totals.waiters(), totals.messages(),
         return answer.first(View.Totals.class)
                 .map(totals -> new Overview(
                         answer.all(View.LockSummary.class)
-                                .map(lock -> new Overview.Lock(lock.name(), lock.kind(), lock.holders(), lock.waiters()))
+                                .map(lock ->
+                                        new Overview.Lock(lock.name(), lock.kind(), lock.holders(), lock.waiters()))
                                 .toList(),
                         answer.all(View.QueueSummary.class)
                                 .map(queue -> new Overview.Queue(queue.name(), queue.stats(), queue.leased()))
                                 .toList(),
                         answer.all(View.GroupSummary.class)
-                                .map(group -> new Overview.Group(group.name(), group.owned(), group.unowned(), group.items()))
+                                .map(group ->
+                                        new Overview.Group(group.name(), group.owned(), group.unowned(), group.items()))
                                 .toList(),
                         answer.all(View.JobInfo.class)
                                 .map(job -> JobViews.status(job, namespace))
                                 .toList(),
-                        new Overview.Totals(totals.holders(), totals.waiters(), totals.messages(), totals.owned(), totals.unowned()), new Overview.JobTotals(totals.running(), totals.paused(), totals.undeployed(), totals.runs()),
+                        new Overview.Totals(
+                                totals.holders(),
+                                totals.waiters(),
+                                totals.messages(),
+                                totals.owned(),
+                                totals.unowned()),
+                        new Overview.JobTotals(totals.running(), totals.paused(), totals.undeployed(), totals.runs()),
                         totals.truncated()));
     }
 }

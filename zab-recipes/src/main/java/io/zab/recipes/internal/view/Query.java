@@ -117,11 +117,15 @@ public sealed interface Query {
     }
 
     /** @param freeBytesMax more free memory than this is not reported */
-@Tag(9) record QueueLoad(String name, int freeBytesMax) implements Named {
+    @Tag(9)
+    record QueueLoad(String name, int freeBytesMax) implements Named {
         @Override
         public Answer answer(Engine node) {
             return ifNameFits(
-                    node, Kind.QUEUE, name, () -> QueueViews.load(node.client().state(), node.queueState(), name, freeBytesMax));
+                    node,
+                    Kind.QUEUE,
+                    name,
+                    () -> QueueViews.load(node.client().state(), node.queueState(), name, freeBytesMax));
         }
     }
 
@@ -263,5 +267,11 @@ public sealed interface Query {
         }
     }
 
-@Tag(24) record LimitBytes() implements Query { @Override public Answer answer(Engine node) { return Answer.of(node.client().heap().limit()); } }
+    @Tag(24)
+    record LimitBytes() implements Query {
+        @Override
+        public Answer answer(Engine node) {
+            return Answer.of(node.client().heap().limit());
+        }
+    }
 }

@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.view;
 
-import io.zab.recipes.job.JobStatus;
-import java.util.Map;
 import io.zab.PeerId;
 import io.zab.Tag;
 import io.zab.recipes.Overview;
@@ -13,10 +11,12 @@ import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.lock.Holder;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.work.Assignment;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -154,10 +154,22 @@ public sealed interface View {
     record WatchPosition(long revision, boolean reset, boolean more) implements View {}
 
     @Tag(34)
-    record Totals(Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters, QueueStats messages, Map<PeerId, Integer> owned, int unowned, Map<PeerId, Integer> running, int paused, int undeployed, Map<JobStatus.Outcome, Long> runs, boolean truncated) implements View {}
+    record Totals(
+            Map<PeerId, Integer> holders,
+            Map<PeerId, Integer> waiters,
+            QueueStats messages,
+            Map<PeerId, Integer> owned,
+            int unowned,
+            Map<PeerId, Integer> running,
+            int paused,
+            int undeployed,
+            Map<JobStatus.Outcome, Long> runs,
+            boolean truncated)
+            implements View {}
 
     @Tag(35)
-    record LockSummary(String name, Overview.LockKind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters) implements View {}
+    record LockSummary(String name, Overview.LockKind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters)
+            implements View {}
 
     @Tag(36)
     record QueueSummary(String name, QueueStats stats, Map<PeerId, Integer> leased) implements View {}

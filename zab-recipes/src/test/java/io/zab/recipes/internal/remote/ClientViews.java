@@ -1,25 +1,38 @@
 package io.zab.recipes.internal.remote;
 
-import java.util.Arrays;
 import io.zab.recipes.internal.Engine;
-import java.io.IOException;
-import java.util.List;
-import java.io.UncheckedIOException;
 import io.zab.recipes.internal.view.View;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+
 /** Compares what a client has been pushed with what a server would send it from scratch. */
 public final class ClientViews {
-private ClientViews() {}
+    private ClientViews() {}
 
-/** Returns 0 before the first attach. */
-public static int idOf(RemoteHost client) { return client.id(); }
+    /** Returns 0 before the first attach. */
+    public static int idOf(RemoteHost client) {
+        return client.id();
+    }
 
-public static List<View> installed(RemoteHost client) { return client.mirror.all(); }
+    public static List<View> installed(RemoteHost client) {
+        return client.mirror.all();
+    }
 
-public static List<View> expected(Engine node, int client) { return new Publisher(node).fullView(client); }
+    public static List<View> expected(Engine node, int client) {
+        return new Publisher(node).fullView(client);
+    }
 
-public static boolean areEqual(List<View> some, List<View> others) { return Arrays.equals(Frames.encode(new Frame.Part(some)), Frames.encode(new Frame.Part(others))); }
+    public static boolean areEqual(List<View> some, List<View> others) {
+        return Arrays.equals(Frames.encode(new Frame.Part(some)), Frames.encode(new Frame.Part(others)));
+    }
 
-
-
-static Frame decode(byte[] frame) { try { return Frames.decode(frame); } catch (IOException e) { throw new UncheckedIOException(e); } }
+    static Frame decode(byte[] frame) {
+        try {
+            return Frames.decode(frame);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

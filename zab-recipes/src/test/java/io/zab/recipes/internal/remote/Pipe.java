@@ -2,46 +2,80 @@ package io.zab.recipes.internal.remote;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+
 /** One direction of a link in memory. Its owner decides when the next frame arrives. */
 public final class Pipe implements Link {
-private static final byte[] END = new byte[0];
+    private static final byte[] END = new byte[0];
 
-private final Deque<byte[]> frames = new ArrayDeque<>();
-private final String address;
-public Listener receiver;
+    private final Deque<byte[]> frames = new ArrayDeque<>();
+    private final String address;
+    public Listener receiver;
 
-/** Called whenever {@link #deliver} has something more to do. */
-public Runnable onQueued = () -> {};
+    /** Called whenever {@link #deliver} has something more to do. */
+    public Runnable onQueued = () -> {};
 
-/** True: nothing arrives. */
-public boolean held;
+    /** True: nothing arrives. */
+    public boolean held;
 
-public long deliveredBytes;
-private long queuedBytes;
-private boolean closed;
+    public long deliveredBytes;
+    private long queuedBytes;
+    private boolean closed;
 
-public Pipe(String address) { this.address = address; }
+    public Pipe(String address) {
+        this.address = address;
+    }
 
-@Override public void send(byte[] frame) { if (!closed) { frames.add(frame); queuedBytes += frame.length; onQueued.run(); } }
+    @Override
+    public void send(byte[] frame) {
+        if (!closed) {
+            frames.add(frame);
+            queuedBytes += frame.length;
+            onQueued.run();
+        }
+    }
 
-@Override public long queuedBytes() { return queuedBytes; }
+    @Override
+    public long queuedBytes() {
+        return queuedBytes;
+    }
 
-@Override public void close() { send(END); closed = true; }
+    @Override
+    public void close() {
+        send(END);
+        closed = true;
+    }
 
-@Override public String address() { return address; }
+    @Override
+    public String address() {
+        return address;
+    }
 
-public boolean isClosed() { return closed; }
+    public boolean isClosed() {
+        return closed;
+    }
 
-/** Loses the frames in transit, and ends the link. */
-public void reset() { frames.clear(); queuedBytes = 0; held = false; closed = false; close(); }
+    /** Loses the frames in transit, and ends the link. */
+    public void reset() {
+        frames.clear();
+        queuedBytes = 0;
+        held = false;
+        closed = false;
+        close();
+    }
 
-/** Returns whether anything arrived. */
-public boolean deliver() {
-byte[] frame = held ? null : frames.poll();
-if (frame == null) { return false; }
-queuedBytes -= frame.length;
-deliveredBytes += frame.length;
-if (frame == END) { receiver.onClosed("the link has ended"); } else { receiver.onFrame(frame); }
-return true;
-}
+    /** Returns whether anything arrived. */
+    public boolean deliver() {
+        byte[] frame = held ? null : frames.poll();
+        if (frame == null) {
+            return false;
+        }
+        queuedBytes -= frame.length;
+        deliveredBytes += frame.length;
+        if (frame == END) {
+            receiver.onClosed("the link has ended");
+        } else {
+            receiver.onFrame(frame);
+        }
+        return true;
+    }
 }
