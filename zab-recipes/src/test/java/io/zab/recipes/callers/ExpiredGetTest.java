@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueOptions;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 /**
  * A request stays pending after {@code get(timeout)} has expired, but a grant that no caller collects is given back.
  */
-@OnNodesAndClients
 class ExpiredGetTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

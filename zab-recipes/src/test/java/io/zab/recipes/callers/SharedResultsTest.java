@@ -3,7 +3,6 @@ package io.zab.recipes.callers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
@@ -17,7 +16,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Results that several callers wait for. One caller that gives up must not silence the others. */
-@OnNodesAndClients
 class SharedResultsTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Ephemeral keys, registrations and guarded writes under scripted faults. Node 2 owns them and node 1 watches. */
-@OnNodesAndClients
 class EphemeralKeyTest {
     private static final Duration PAST_EXPIRY = ScriptedCluster.LEASE.multipliedBy(2);
 

@@ -10,14 +10,12 @@ import io.zab.ResultLostException;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-@OnNodesAndClients
 class CounterTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Counter counter = cluster.zab(2).counter("c");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NotAppliedException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.job.JobStatus.Outcome;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Ends runs whose tasks ignore their interrupts, by the maximum run time and by force. */
-@OnNodesAndClients
 class StuckRunTest {
     private static final Schedule TEN_SECONDS = Schedule.every(Duration.ofSeconds(10));
     private static final JobOptions UNLIMITED = JobOptions.defaults();

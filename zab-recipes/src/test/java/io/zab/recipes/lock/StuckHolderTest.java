@@ -7,7 +7,6 @@ import io.zab.OutcomeUnknownException;
 import io.zab.recipes.Hold;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.SessionHold;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Forced releases and maximum hold times, on a scripted clock. */
-@OnNodesAndClients
 class StuckHolderTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

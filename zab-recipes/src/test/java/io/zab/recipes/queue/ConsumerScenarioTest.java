@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Consumers under scripted time. Handlers run on the test's thread, so they can let time pass and inject faults. */
 @Timeout(120)
-@OnNodesAndClients
 class ConsumerScenarioTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final QueueStats EMPTY = new QueueStats(0, 0, 0, 0, 0);

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
 
 /** Consumers that crash or are cut off, and the causes of dead letters. Node 2 is the one that fails. */
 @Timeout(120)
-@OnNodesAndClients
 class CrashScenarioTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

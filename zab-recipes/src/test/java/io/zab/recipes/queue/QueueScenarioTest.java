@@ -7,7 +7,6 @@ import io.zab.Codec;
 import io.zab.ResultLostException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Queues under scripted time and faults. */
-@OnNodesAndClients
 class QueueScenarioTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.MountHost;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.work.WorkCommand;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Workers with stable names, and the grace period. */
-@OnNodesAndClients
 class NamedWorkerTest extends ScriptedGroup {
     private static final Duration GRACE = Duration.ofSeconds(20);
 

@@ -3,7 +3,6 @@ package io.zab.recipes.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.OnNodesAndClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Work groups under crashes, lapses, leader changes and snapshot catch-up. */
-@OnNodesAndClients
 class WorkFailoverTest extends ScriptedGroup {
     /** Ends a node's process: it stops communicating, and its holds no longer count. */
     private void kill(int node) {

@@ -9,7 +9,6 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
-import io.zab.recipes.internal.OnNodesAndClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Placement, balance, limits and bad input, without faults. */
-@OnNodesAndClients
 class WorkGroupTest extends ScriptedGroup {
     @Test
     void itemIsUnownedUntilAWorkerJoins() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NodeClosedException;
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.OnNodesAndClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Drain, close, and handlers that throw or hang. A handler hangs by advancing the cluster from within its call. */
-@OnNodesAndClients
 class WorkerTest extends ScriptedGroup {
     @Test
     void drainStopsItemsUnderValidHoldsAndTakesNoNewOnes() {
