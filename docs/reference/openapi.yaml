@@ -143,6 +143,19 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: '#/components/schemas/Comparison'}}}
         default: {$ref: '#/components/responses/Failure'}
+  /replicas/snapshot:
+    post:
+      operationId: takeSnapshot
+      summary: Make all nodes take a snapshot.
+      tags: [cluster]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: This node has stored its snapshot.
+          content: {application/json: {schema: {type: object, required: [zxid], properties: {zxid: {type: string}}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /replicas/repair:
     post:
       operationId: repairReplica

@@ -119,6 +119,17 @@ public interface ClusterAdmin {
     CompletableFuture<Zxid> backup(Path file, Duration deadline);
 
     /**
+     * Makes all nodes take a snapshot, so that their next start replays no earlier record. It needs a quorum and is safe to
+     * repeat. Nodes of 0.4.0 and earlier ignore it.
+     *
+     * @return a future of the request's position, which completes when this node has stored its snapshot. It fails with
+     *     {@link NotAppliedException} if that fails or the deadline passes
+     */
+    default CompletableFuture<Zxid> takeSnapshot(Duration deadline) {
+        throw new UnsupportedOperationException("takeSnapshot");
+    }
+
+    /**
      * Returns the latest comparison of the replicas since this node started, or null. The nodes compare by themselves
      * after a voter has restarted or received a snapshot, about as often as they take snapshots, and at most once a minute for new
      * observers. The last two wait at least 100 times as long as hashing the state took.

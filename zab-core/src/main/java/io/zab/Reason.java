@@ -94,5 +94,10 @@ public enum Reason {
      * This node is its cluster's only voter, and has given way to another cluster with the same name. It does not serve
      * until it is restarted. The detail says what to do.
      */
-    SECOND_CLUSTER
+    SECOND_CLUSTER,
+    /**
+     * This observer has no data directory, and its voters were reinstalled or restored from a backup. When it is started
+     * again, it joins the new cluster.
+     */
+    CLUSTER_REPLACED
 }

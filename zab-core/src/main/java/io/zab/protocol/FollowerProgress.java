@@ -63,6 +63,7 @@ final class FollowerProgress {
 
     boolean upToDate;
     long lastHeard;
+    final RoundTrips roundTrips;
     /** The age of the follower's oldest pending disk operation, as last reported. */
     long diskWaitNanos;
     /** The longest recent {@link #diskWaitNanos}. A slow disk reports no wait between two writes. */
@@ -110,6 +111,7 @@ final class FollowerProgress {
         this.clusterId = clusterId;
         this.replacesCorrupt = replacesCorrupt;
         this.lastHeard = now;
+        this.roundTrips = new RoundTrips(now);
         this.credit = credit;
     }
 

@@ -190,6 +190,16 @@ final class Followers {
 
     // ---- fitness
 
+    /** Records a heartbeat's reply, which is late if a quorum replies much faster. */
+    void timeReply(FollowerProgress session, long heartbeat) {
+        if (session.roundTrips.onReply(heartbeat, context.protocolNanos)) {
+            session.roundTrips.classify(
+                    areQuorum(other -> session.roundTrips.isMuchSlowerThan(other.roundTrips)),
+                    context.protocolNanos,
+                    context.settings.timings().leaderTimeout().toNanos());
+        }
+    }
+
     /** Why this follower is not fit to take over or to support a voter change, or null if it is. */
     @Nullable
     String unfitReason(FollowerProgress session) {

@@ -38,6 +38,7 @@ final class History {
     private long appendedBytes;
 
     private Zxid base;
+    private Zxid newestSnapshot;
     private EpochEnds closedEpochs;
     private Zxid last;
     /** The leadership id of the epoch of {@code last}. */
@@ -65,6 +66,7 @@ final class History {
         configurations = new ArrayList<>(recovered.configurations());
         Zxid restored =
                 recovered.snapshot() == null ? base : recovered.snapshot().zxid();
+        newestSnapshot = restored;
         committed = Zxid.max(provenCommit(), Zxid.max(restored, recovered.committed()));
     }
 
@@ -95,6 +97,11 @@ final class History {
 
     HistoryRange range() {
         return new HistoryRange(base, ends());
+    }
+
+    /** The position of the newest snapshot, or {@link Zxid#NONE}. */
+    Zxid snapshot() {
+        return newestSnapshot;
     }
 
     private EpochEnds ends() {
@@ -291,6 +298,7 @@ final class History {
                 header.zxid(),
                 committed);
         base = header.zxid();
+        newestSnapshot = base;
         last = base;
         closedEpochs = header.ends().cutAfter(base);
         leadership = closedEpochs.leadership();
@@ -313,6 +321,7 @@ final class History {
 
     /** Publishes a local snapshot. Records at or before {@code keepFrom} can no longer be read. */
     void publish(Zxid snapshot, Zxid keepFrom, long now) {
+        newestSnapshot = snapshot;
         if (keepFrom.isAfter(base)) {
             base = keepFrom;
             closedEpochs = ends().from(base);

@@ -111,7 +111,7 @@ final class HistorySender {
     /** Computes the sync plan and starts sending. Returns why synchronisation is impossible, or null. */
     @Nullable
     String start(HistoryRange receiver, List<Place> receiverKnownCommits) {
-        SyncPlan plan = SyncPlan.between(context.history.range(), receiver, receiverKnownCommits, epoch);
+        SyncPlan plan = context.planFor(receiver, receiverKnownCommits, epoch);
         if (plan instanceof SyncPlan.Impossible impossible) {
             mode = Mode.ENDED;
             return impossible.why();

@@ -69,6 +69,7 @@ final class LeaderBatcher {
     /**
      * Whether a working voter or learner has not been sent all committed records. At the quorum's full speed it might
      * never catch up, and its clients would lose their sessions. The leader proposes less, but never waits for it.
+     * A distant voter is left out, because its link would set the pace of the whole cluster (rule L9).
      */
     private boolean hasLaggingVoter() {
         long stall = context.settings.timings().leaderTimeout().toNanos();
@@ -78,6 +79,7 @@ final class LeaderBatcher {
                     && session.sender.cursor().isBefore(context.history.committed())
                     && context.protocolNanos - session.lastHeard < stall
                     && session.diskWaitNanos < stall
+                    && !session.roundTrips.isDistant()
                     && !followers.isObserver(session)) {
                 return true;
             }

@@ -19,6 +19,7 @@ final class LeaderReplication {
     /** The peers that were refused a snapshot (rule C7), with the reason. */
     private final TreeMap<PeerId, String> withheld = new TreeMap<>();
 
+    private final FreshSnapshots freshSnapshots;
     private long heartbeatAt;
     private long heartbeats;
     private boolean heartbeatRequested;
@@ -27,6 +28,7 @@ final class LeaderReplication {
         this.context = context;
         this.followers = followers;
         observerSnapshots = new ObserverSnapshots(context, followers);
+        freshSnapshots = new FreshSnapshots(context, followers);
         heartbeatAt = context.protocolNanos;
     }
 
@@ -36,9 +38,15 @@ final class LeaderReplication {
         if (ack == null || session == followers.own()) {
             return;
         }
+        if (!freshSnapshots.delays(session, ack.range())) {
+            admit(session, epoch);
+        }
+    }
+
+    private void admit(FollowerProgress session, long epoch) {
+        Message.AckEpoch ack = Objects.requireNonNull(session.ackEpoch);
         if (followers.isObserver(session)
-                && SyncPlan.between(context.history.range(), ack.range(), ack.commits(), epoch)
-                        instanceof SyncPlan.Snap) {
+                && context.planFor(ack.range(), ack.commits(), epoch) instanceof SyncPlan.Snap) {
             observerSnapshots.add(session);
         } else {
             startSender(session, epoch);
@@ -118,6 +126,9 @@ final class LeaderReplication {
         heartbeatAt = due ? context.protocolNanos : heartbeatAt;
         heartbeats += extra || due ? 1 : 0;
         FollowerProgress admitted;
+        while ((admitted = freshSnapshots.next()) != null) {
+            admit(admitted, epoch);
+        }
         while ((admitted = observerSnapshots.next()) != null) {
             startSender(admitted, epoch);
         }
@@ -129,6 +140,9 @@ final class LeaderReplication {
                 boolean beat = extra && !observer;
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
                     sendHeartbeat(session, epoch);
+                }
+                if (due && !observer) {
+                    session.roundTrips.onSent(heartbeats, context.protocolNanos);
                 }
                 anyFailed |= session.sender != null && session.sender.failure() != null;
             }

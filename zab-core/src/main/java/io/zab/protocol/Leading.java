@@ -354,6 +354,7 @@ final class Leading extends PeerRole {
             awaitSlowDisk(session, ack.diskWaitNanos());
         }
         session.heartbeatAnswered = Math.max(session.heartbeatAnswered, ack.sequence());
+        followers.timeReply(session, ack.sequence());
         if (broadcast != null && !followers.isObserver(session)) {
             broadcast.onHeartbeatReply();
         }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public final class Peer {
     /** The state of the data directory when this process started. */
     private final Opening stateAtStart;
 
+    private @Nullable OrphanCheck orphanCheck;
     private PeerRole role;
     private long idleNanos;
     private boolean started;
@@ -122,6 +124,10 @@ public final class Peer {
         if (contradiction != null && role.role() != Role.STOPPED) {
             close(Reason.CONFIGURATION_REFUSED, contradiction);
         }
+        String orphaned = orphanCheck == null ? null : orphanCheck.afterRound(role.role());
+        if (orphaned != null) {
+            close(Reason.CLUSTER_REPLACED, orphaned);
+        }
         idleNanos =
                 Math.min(idleDetector.afterRound(role, ready && !shutdown.hasBegun()), linkMonitor.nanosUntilPing());
     }
@@ -187,6 +193,9 @@ public final class Peer {
     /** Reports a node of another cluster with the same name. The transport repeats this while the node runs. */
     public void foreignNode(ForeignNode node) {
         context.bootstrapGuard.onForeignNode(node);
+        if (orphanCheck != null) {
+            orphanCheck.onForeignNode(node);
+        }
         if (context.soleVoterGuard.onForeignNode(node, isServing()) && role instanceof Leading) {
             step(Transition.look(context, Reason.SECOND_CLUSTER, String.valueOf(context.soleVoterGuard.obstacle())));
         }
@@ -210,6 +219,19 @@ public final class Peer {
     /** Makes this peer leave a silent leader after this time, if that is below the follower timeout. */
     public void limitLeaderSilence(long nanos) {
         context.leaderSilenceMaxNanos = nanos;
+    }
+
+    /**
+     * Sets what a leader calls before it synchronises an empty peer. It returns the least position of a snapshot that is worth
+     * waiting for, or {@link Zxid#NONE}.
+     */
+    public void requestSnapshotsFrom(Supplier<Zxid> request) {
+        context.snapshotRequest = request;
+    }
+
+    /** Makes this observer stop when its cluster has been replaced, because it keeps no data across a restart. */
+    public void stopIfOrphaned() {
+        orphanCheck = new OrphanCheck(context);
     }
 
     /** Reports that a link is down. */

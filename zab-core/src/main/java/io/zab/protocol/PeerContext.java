@@ -6,16 +6,20 @@ import io.zab.Zxid;
 import io.zab.message.Configuration;
 import io.zab.message.Credentials;
 import io.zab.message.FormationId;
+import io.zab.message.HistoryRange;
 import io.zab.message.Message;
 import io.zab.message.PeerEntry;
+import io.zab.message.Place;
 import io.zab.message.Promise;
 import io.zab.message.Recovered;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
+import io.zab.message.SyncPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +65,10 @@ final class PeerContext {
 
     /** Whether the application's state is considered wrong, so that no peer may get a snapshot of it (rule C7). */
     boolean outOfService;
+
+    /** See {@link Peer#requestSnapshotsFrom}. */
+    @Nullable
+    Supplier<Zxid> snapshotRequest;
 
     /** The real monotonic clock, used for request deadlines. */
     long realNanos;
@@ -251,5 +259,17 @@ final class PeerContext {
 
     void reportStep(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
         effects.step(kind, peer, epoch, zxid, detail);
+    }
+
+    /**
+     * Plans a synchronisation to this history. An empty receiver gets a snapshot even if the log is complete: earlier states
+     * may not fit its heap, and it has acknowledged nothing that the snapshot could replace.
+     */
+    SyncPlan planFor(HistoryRange receiver, List<Place> knownCommits, long epoch) {
+        SyncPlan plan = SyncPlan.between(history.range(), receiver, knownCommits, epoch);
+        boolean wholeLog = history.base().equals(Zxid.NONE)
+                && plan instanceof SyncPlan.Diff diff
+                && diff.after().equals(Zxid.NONE);
+        return wholeLog && !outOfService && !history.snapshot().equals(Zxid.NONE) ? new SyncPlan.Snap() : plan;
     }
 }

@@ -113,6 +113,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+    public CompletableFuture<Zxid> takeSnapshot(Duration deadline) {
+        return checks.snapshot(deadline);
+    }
+
+    @Override
     public @Nullable ReplicaComparison lastComparison() {
         return checks.latest();
     }

@@ -330,6 +330,7 @@ final class NodeEffects implements Effects {
                         + " unless the log says that the rollback marker could not be written. The node then catches"
                         + " up from the leader and becomes a voting member again automatically";
             case CONFIGURATION_REFUSED -> "its settings differ from those of its cluster";
+            case CLUSTER_REPLACED -> "its cluster was replaced";
             default -> "the protocol has stopped";
         };
         String message = detail.isEmpty() ? what : what + ": " + detail;

@@ -58,6 +58,7 @@ import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.StopSignal;
 import io.zab.storage.Disk;
 import io.zab.storage.Store;
+import io.zab.storage.disk.ScratchDisk;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import java.security.SecureRandom;
@@ -234,6 +235,7 @@ public final class NodeStarter {
         SnapshotWriter snapshots = new SnapshotWriter(
                 runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());
         Applier applier = new Applier(config.self(), boot, recovered.snapshot());
+        driver.unnamed().followMembership(applier::isVoter);
         OnlineBackups backups = new OnlineBackups(applier, runner, callbacks, stop, log, config.diskReserveBytes());
         ApplyThread applyThread = new ApplyThread(
                 applier,
@@ -280,6 +282,10 @@ public final class NodeStarter {
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
         payloadLimit.configure(peer);
+        peer.requestSnapshotsFrom(applyThread::snapshotForEmptyPeer);
+        if (config.disk() instanceof ScratchDisk) {
+            peer.stopIfOrphaned();
+        }
         driver.attach(peer, endpoint, logThread);
         board.publish(peer.status().starting(), System.nanoTime());
         UpgradeRequests upgrades = new UpgradeRequests(driver.control(), mailbox, callbacks);

@@ -23,6 +23,7 @@ public final class ViewOutput extends OutputStream {
     private final Check cancelCheck;
     private final Check spaceCheck;
     private long bytesSinceSpaceCheck;
+    private long written;
     private @Nullable Throwable failure;
 
     private ViewOutput(OutputStream file, Check cancelCheck, Check spaceCheck) {
@@ -37,8 +38,9 @@ public final class ViewOutput extends OutputStream {
      *
      * @param cancelCheck runs before each chunk, and at the end
      * @param spaceCheck runs once per MiB
+     * @return the number of bytes that the view wrote
      */
-    public static void writeView(Snapshot view, OutputStream file, Check cancelCheck, Check spaceCheck)
+    public static long writeView(Snapshot view, OutputStream file, Check cancelCheck, Check spaceCheck)
             throws IOException {
         ViewOutput output = new ViewOutput(file, cancelCheck, spaceCheck);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16));
@@ -48,6 +50,7 @@ public final class ViewOutput extends OutputStream {
         output.requireComplete();
         file.close();
         cancelCheck.run();
+        return output.written;
     }
 
     @Override
@@ -63,6 +66,7 @@ public final class ViewOutput extends OutputStream {
                 int count = Math.min(left, SnapshotFormat.CHUNK_BYTES);
                 cancelCheck.run();
                 bytesSinceSpaceCheck += count;
+                written += count;
                 if (bytesSinceSpaceCheck >= SPACE_CHECK_BYTES) {
                     bytesSinceSpaceCheck = 0;
                     spaceCheck.run();

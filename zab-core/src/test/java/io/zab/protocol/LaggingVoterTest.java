@@ -12,8 +12,11 @@ import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
 import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Peer 3 leads, and peer 1 acknowledges everything. Peer 2 has a full window and lacks committed records. */
 class LaggingVoterTest {
@@ -68,6 +71,41 @@ class LaggingVoterTest {
 
         acknowledge(2);
         assertThat(last().counter()).isEqualTo(40);
+    }
+
+    /** Peers 1 and 2 answer each heartbeat after these delays. */
+    private void reply(int firstMillis, int secondMillis, int forMillis) {
+        int[] delays = {0, firstMillis, secondMillis};
+        List<Long> newest = new ArrayList<>();
+        for (int step = 0; step < forMillis / 10; step++) {
+            leader.pass(10, 1, 2);
+            newest.add(leader.sent(Message.Heartbeat.class).stream()
+                    .mapToLong(Message.Heartbeat::sequence)
+                    .max()
+                    .orElse(0));
+            for (int peer = 1; peer <= 2; peer++) {
+                if (step >= delays[peer] / 10) {
+                    leader.receive(peer, new Message.HeartbeatAck(peer, 2, newest.get(step - delays[peer] / 10), 0));
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 300, 20", "60, 100, 20", "0, 40, 20", "0, 10, 3", "300, 300, 3", "300, 60, 3"})
+    void laggingVoterSlowsTheLeaderOnlyIfItIsAboutAsNearAsTheQuorum(int quorumMillis, int ownMillis, int batches) {
+        letPeerTwoLag();
+        reply(quorumMillis, ownMillis, 2500);
+        assertThat(offer(20)).isEqualTo(batches);
+    }
+
+    @Test
+    void voterCatchesUpAgainOnceItsLinkHasRecovered() {
+        letPeerTwoLag();
+        reply(0, 300, 2500);
+        reply(0, 0, 300);
+        reply(0, 300, 500);
+        assertThat(offer(20)).isEqualTo(3);
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.DataDirectoryException;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.Storage;
+import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.storage.DiskFile;
@@ -176,6 +178,24 @@ class StatelessObserverTest {
         assertThatThrownBy(observer(new Journal()).scratchDir(missing)::start)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContainingAll(missing.toString(), "writable volume");
+    }
+
+    @Test
+    void observerOfAReinstalledVoterStopsAndThenJoinsTheNewCluster() {
+        startVoter();
+        try (ZabNode old = observer(new Journal()).timeouts(Timeouts.fast()).start()) {
+            old.propose(bytes("old"), WAIT).join();
+            cluster.close(1);
+            cluster.start(1, builder -> builder.dynamicMembership().storage(Storage.inMemory()));
+            cluster.await("a failed liveness check", () -> !old.health().live().ok());
+            assertThat(old.status().failure()).hasMessageContaining("its cluster was replaced");
+            cluster.leader();
+        }
+        Journal journal = new Journal();
+        try (ZabNode restarted = observer(journal).start()) {
+            restarted.propose(bytes("new"), WAIT).join();
+            assertThat(journal.texts()).containsExactly("new");
+        }
     }
 
     @Test

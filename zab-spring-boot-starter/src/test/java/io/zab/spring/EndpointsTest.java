@@ -82,6 +82,16 @@ class EndpointsTest {
     }
 
     @Test
+    void snapshotActionReturnsItsPosition() {
+        standalone(directory)
+                .withPropertyValues(EXPOSE_ALL, MembersEndpoint.ACCESS + "=UNRESTRICTED")
+                .run(context -> assertThat(context.getBean(MembersEndpoint.class)
+                                .perform(SecurityContext.NONE, "snapshot", null, null)
+                                .getBody())
+                        .containsOnlyKeys("zxid"));
+    }
+
+    @Test
     void replicasAreComparedAndARepairNeedsItsOwnAccess() {
         var runner = standalone(directory)
                 .withPropertyValues(EXPOSE_ALL, "management.endpoints.access.default=UNRESTRICTED");

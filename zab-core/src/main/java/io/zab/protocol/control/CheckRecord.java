@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The payload of a no-op record that belongs to a comparison or a repair. Readers ignore trailing bytes and unknown kinds. */
+/** The payload of a no-op record that belongs to a comparison, a repair or a requested snapshot. Readers ignore trailing bytes and unknown kinds. */
 public sealed interface CheckRecord extends Announcement {
 
     /** Older versions read a mount's name that is longer than the record, and ignore the record. */
@@ -55,6 +55,9 @@ public sealed interface CheckRecord extends Announcement {
     /** Ends a repair. The error is empty after a success. */
     record Repaired(Zxid position, String error) implements CheckRecord {}
 
+    /** Asks all nodes for a snapshot. */
+    record TakeSnapshot() implements CheckRecord {}
+
     @Override
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(512).putInt(MAGIC);
@@ -80,6 +83,8 @@ public sealed interface CheckRecord extends Announcement {
             out.put((byte) 6).putInt(it.node.value()).putInt(it.source.value()).putLong(it.timeoutNanos);
         } else if (this instanceof Repaired it) {
             putText(out.put((byte) 7).putLong(it.position.value()), it.error);
+        } else if (this instanceof TakeSnapshot) {
+            out.put((byte) 20);
         }
         return Arrays.copyOf(out.array(), out.position());
     }
@@ -105,6 +110,7 @@ public sealed interface CheckRecord extends Announcement {
                 case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, in.hasRemaining() && in.get() != 0);
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));
+                case 20 -> new TakeSnapshot();
                 default -> null;
             };
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {

@@ -38,6 +38,9 @@ public final class ApplyThread implements Runnable {
     /** The recipes' transactions wake waiting callers. They are short, and run no code of the application. */
     private static final int RECIPES_MOUNT = 256;
 
+    /** How often an idle thread tries to start an urgent snapshot that had to wait. */
+    private static final long SNAPSHOT_RETRY_NANOS = 50_000_000;
+
     private static final byte[] NO_RESULT = {};
 
     /** Receives the records that decide when a mount becomes active. */
@@ -143,6 +146,13 @@ public final class ApplyThread implements Runnable {
         work.put(round);
     }
 
+    /** See {@link io.zab.protocol.Peer#requestSnapshotsFrom}. Protocol thread. */
+    public Zxid snapshotForEmptyPeer() {
+        Zxid position = snapshots.requestForEmptyPeer();
+        work.put(List.of());
+        return position;
+    }
+
     /** Stops after the current transaction. The next start applies the remaining committed ones. Any thread. */
     public void close() {
         closed = true;
@@ -161,6 +171,10 @@ public final class ApplyThread implements Runnable {
                     }
                 }
                 report();
+                if (openFailure == null && snapshots.isUrgent(applier)) {
+                    progress.onBusy();
+                    snapshots.tryTake(applier);
+                }
                 if (overdue != null && overdue == openFailure && !work.ended()) {
                     throw overdue;
                 }
@@ -184,7 +198,10 @@ public final class ApplyThread implements Runnable {
 
     private List<List<ApplyWork>> next() {
         progress.onIdle();
-        return openFailure == null ? work.take() : work.take(openFailureDeadlineNanos);
+        if (openFailure != null) {
+            return work.take(openFailureDeadlineNanos);
+        }
+        return snapshots.isUrgent(applier) ? work.take(System.nanoTime() + SNAPSHOT_RETRY_NANOS) : work.take();
     }
 
     /** Returns the open failure once its wait has expired. Reads do not extend the wait, but queued work runs first. */
@@ -241,8 +258,9 @@ public final class ApplyThread implements Runnable {
     private void restore(SnapshotHeader header) {
         report();
         progress.onIdle();
+        long length;
         try {
-            runner.restore(header.zxid());
+            length = runner.restore(header.zxid());
             openFailure = null;
         } catch (SnapshotUnopened e) {
             // While this restore was queued, a newer leader's snapshot may have replaced the file, so wait for that
@@ -257,7 +275,7 @@ public final class ApplyThread implements Runnable {
         announcements.onRestore(header);
         checks.onRestore();
         board.publishApplied(header.zxid());
-        snapshots.onRestored();
+        snapshots.onRestored(header.zxid(), length);
         PeerEntry own = applier.own();
         completions.releaseApplied(own);
         protocol.deliver(peer -> peer.restored(header.zxid(), own));

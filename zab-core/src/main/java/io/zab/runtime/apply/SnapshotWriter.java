@@ -3,7 +3,6 @@ package io.zab.runtime.apply;
 import io.zab.Snapshot;
 import io.zab.Zxid;
 import io.zab.message.Batch;
-import io.zab.message.RecordKind;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.log.DiskSpace;
@@ -24,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a snapshot after a configured number of transactions or log bytes. The apply thread captures the view between
+ * Takes a snapshot on request, or when the {@link SnapshotPolicy} asks for one. The apply thread captures the view between
  * batches, a temporary thread writes it, and the peer decides when to publish it. A failed snapshot is retried later;
  * meanwhile the log grows.
  */
@@ -37,11 +36,8 @@ public final class SnapshotWriter {
     /** Warn if a snapshot has been in progress for this long when the next one is due. */
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /**
-     * The most transactions that an epoch or registration record counts as. Each leaves an entry or file that only a
-     * snapshot removes, and an idle cluster may write nothing else for years.
-     */
-    private static final long CHANGE_WEIGHT = 1000;
+    /** Snapshots for empty peers are this many times their duration apart, which bounds the cost of a rollout. */
+    private static final int EMPTY_PEER_PAUSE_FACTOR = 10;
 
     private final StateMachineRunner runner;
     private final Store store;
@@ -49,20 +45,36 @@ public final class SnapshotWriter {
     private final Mailbox<Input> protocol;
     private final DiskSpace space;
     private final NodeLog log;
-    private final long everyTransactions;
-    private final long everyBytes;
+    private final SnapshotPolicy policy;
 
     private volatile boolean closed;
     private volatile @Nullable Thread writing;
     private volatile boolean failed;
     private final AtomicInteger failures = new AtomicInteger();
     private volatile long failedNanos;
+    private volatile @Nullable Throwable lastFailure;
+    private volatile long snapshotBytes;
+    private volatile long durationNanos;
+
+    /** The applied position if a snapshot would spare an empty peer much work, or else {@link Zxid#NONE}. */
+    private volatile Zxid worthwhile = Zxid.NONE;
+
+    /** Empty peers wait for a snapshot at or after this position. */
+    private volatile Zxid promised = Zxid.NONE;
+
+    // Protocol thread.
+    private long promisedNanos;
 
     // Apply thread.
-    private long transactions;
-    private long bytes;
+    private Zxid applied = Zxid.NONE;
+    private Zxid taken = Zxid.NONE;
+    private boolean requested;
+    private boolean retrying;
+    private boolean due;
+    private long dueNanos;
     private long notBeforeNanos = System.nanoTime();
     private long takenNanos;
+    private long postponementNanos;
     private long postponedUntilNanos = System.nanoTime();
 
     public SnapshotWriter(
@@ -80,31 +92,73 @@ public final class SnapshotWriter {
         this.protocol = protocol;
         this.space = space;
         this.log = log;
-        this.everyTransactions = everyTransactions;
-        this.everyBytes = everyBytes;
+        this.policy = new SnapshotPolicy(everyTransactions, everyBytes);
     }
 
     /** Counts an applied batch and starts a snapshot if one is due. State machine failures propagate. Apply thread. */
     void onApplied(Batch batch, Applier applier) {
-        transactions += weight(batch);
-        bytes += batch.lengthBytes();
+        policy.onApplied(batch, runner.stateBytes());
+        applied = applier.applied();
+        worthwhile = policy.isReplayWasteful(snapshotBytes) ? applied : Zxid.NONE;
         if (failed) {
             failed = false;
+            retrying = true;
             notBeforeNanos = failedNanos + TimeUnit.SECONDS.toNanos(retrySeconds());
-            // Restore the count, so that the snapshot is due as soon as the retry delay ends.
-            transactions = Math.max(transactions, everyTransactions);
         }
-        if ((transactions >= everyTransactions || bytes >= everyBytes) && checkCanStart()) {
-            SnapshotHeader header = applier.snapshotHeader();
-            if (header != null) {
-                take(header);
-            }
+        if (retrying || policy.hasIntervalPassed() || isUrgent(applier)) {
+            tryTake(applier);
         }
     }
 
-    private long weight(Batch batch) {
-        boolean change = batch.kind() == RecordKind.EPOCH || batch.kind() == RecordKind.BIRTH;
-        return change ? Math.max(batch.count(), Math.min(CHANGE_WEIGHT, everyTransactions / 100)) : batch.count();
+    /**
+     * Whether a snapshot must start even if no further batch arrives. A position never gets a second snapshot, for example
+     * after a repair, because both would use one file. Apply thread.
+     */
+    boolean isUrgent(Applier applier) {
+        return (requested || promised.isAfter(taken) || policy.hasShrunk())
+                && applied.isAfter(taken)
+                && applied.equals(applier.applied());
+    }
+
+    /** Starts a due snapshot unless it has to wait. Apply thread. */
+    void tryTake(Applier applier) {
+        SnapshotHeader header = checkCanStart() ? applier.snapshotHeader() : null;
+        if (header != null) {
+            take(header);
+        }
+    }
+
+    /** Asks for a snapshot after the current batch, without the delay that follows a failure. Apply thread. */
+    public void request() {
+        requested = true;
+    }
+
+    /** Returns the least position of a snapshot for which an empty peer should wait, and asks for it. Protocol thread. */
+    Zxid requestForEmptyPeer() {
+        long now = System.nanoTime();
+        Zxid position = worthwhile;
+        boolean paused = !promised.equals(Zxid.NONE)
+                && (writing != null || now - promisedNanos < EMPTY_PEER_PAUSE_FACTOR * durationNanos);
+        if (position.isAfter(promised) && !paused) {
+            promised = position;
+            promisedNanos = now;
+        }
+        return failures.get() == 0 ? promised : Zxid.NONE;
+    }
+
+    /** Returns the position of the snapshot that a start would use. Any thread. */
+    public Zxid durable() {
+        return store.durableSnapshot();
+    }
+
+    /** Returns how long the last snapshot took. Other nodes need about as long for theirs. Any thread. */
+    public long durationNanos() {
+        return durationNanos;
+    }
+
+    /** Returns why a snapshot has failed since that {@link System#nanoTime}, or null. Any thread. */
+    public @Nullable Throwable failureSince(long nanos) {
+        return failedNanos - nanos > 0 ? lastFailure : null;
     }
 
     private long retrySeconds() {
@@ -112,9 +166,18 @@ public final class SnapshotWriter {
     }
 
     /** Resets the counters after a snapshot was restored. Apply thread. */
-    void onRestored() {
-        transactions = 0;
-        bytes = 0;
+    void onRestored(Zxid position, long lengthBytes) {
+        snapshotBytes = lengthBytes;
+        worthwhile = Zxid.NONE;
+        reset(position);
+    }
+
+    private void reset(Zxid position) {
+        policy.onSnapshot(runner.stateBytes());
+        taken = position;
+        requested = false;
+        retrying = false;
+        due = false;
     }
 
     private boolean checkCanStart() {
@@ -130,11 +193,20 @@ public final class SnapshotWriter {
                             + Waiting.at(thread),
                     null);
         }
-        return thread == null && !closed && now - notBeforeNanos >= 0 && now - postponedUntilNanos >= 0;
+        if (thread != null || closed || (!requested && now - notBeforeNanos < 0)) {
+            return false;
+        }
+        dueNanos = due ? dueNanos : now;
+        due = true;
+        return now - postponedUntilNanos >= 0 || now - dueNanos >= postponementNanos + 2 * durationNanos;
     }
 
-    /** Starts no snapshot for this long. Apply thread. */
+    /**
+     * Starts no snapshot for this long. Repeated calls delay a due snapshot only by the time of two snapshots more, because
+     * the caller may be waiting for a node that hangs (rule O5). Apply thread.
+     */
     public void postpone(long nanos) {
+        postponementNanos = nanos;
         postponedUntilNanos = System.nanoTime() + nanos;
     }
 
@@ -168,8 +240,7 @@ public final class SnapshotWriter {
     private void take(SnapshotHeader header) {
         Snapshot view = runner.snapshot(header.zxid());
         int format = runner.snapshotFormat();
-        transactions = 0;
-        bytes = 0;
+        reset(header.zxid());
         takenNanos = System.nanoTime();
         Thread thread = Threads.daemon(log.threadName("snapshot"), () -> write(header, format, view));
         thread.setUncaughtExceptionHandler((dead, failure) -> {
@@ -207,6 +278,7 @@ public final class SnapshotWriter {
             log.debug("snapshot at {} written in {} ms", header.zxid(), (System.nanoTime() - began) / 1_000_000);
             Zxid zxid = header.zxid();
             failures.set(0);
+            durationNanos = System.nanoTime() - began;
             protocol.put(peer -> peer.snapshotWritten(zxid));
             span.end(null);
         } catch (Throwable t) {
@@ -221,6 +293,7 @@ public final class SnapshotWriter {
 
     private void onFailure(Zxid zxid, Throwable cause) {
         failures.incrementAndGet();
+        lastFailure = cause;
         failedNanos = System.nanoTime();
         failed = true;
         if (closed) {
@@ -248,7 +321,7 @@ public final class SnapshotWriter {
         long logReserveBytes = space.logReserveBytes();
         // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
         try (OutputStream file = store.writeSnapshot(header, format)) {
-            ViewOutput.writeView(view, file, this::requireOpen, () -> space.require(logReserveBytes));
+            snapshotBytes = ViewOutput.writeView(view, file, this::requireOpen, () -> space.require(logReserveBytes));
         }
     }
 

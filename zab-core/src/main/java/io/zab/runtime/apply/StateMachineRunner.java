@@ -85,6 +85,17 @@ public final class StateMachineRunner {
         return view;
     }
 
+    long stateBytes() {
+        try {
+            return machines.stateBytes();
+        } catch (RuntimeException e) {
+            throw new StateMachineFailure(
+                    "stateBytes() threw " + e
+                            + ". This node stops; its data is intact. Fix the state machine and restart",
+                    e);
+        }
+    }
+
     public SkippedState skipped() {
         return machines.skipped();
     }
@@ -102,10 +113,11 @@ public final class StateMachineRunner {
     /**
      * Replaces the whole state with a stored snapshot.
      *
+     * @return the snapshot's length, up to {@code Integer.MAX_VALUE}
      * @throws SnapshotUnopened if it cannot be opened; the state is unchanged
      * @throws StoreFailure if it cannot be read completely; the state is then unknown
      */
-    public void restore(Zxid zxid) {
+    public long restore(Zxid zxid) {
         if (!users.enter()) {
             // Skipping the restore would apply later transactions to the wrong state.
             throw new StoreFailure(
@@ -113,10 +125,12 @@ public final class StateMachineRunner {
                     new IllegalStateException("closed"));
         }
         ReadErrorTracker failure = new ReadErrorTracker();
+        long length;
         try {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =
                     new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
+                length = in.available();
                 long unread = machines.restore(format, in, () -> failure.open(() -> store.openSnapshot(zxid)));
                 if (unread > 0) {
                     log.warn(
@@ -140,6 +154,7 @@ public final class StateMachineRunner {
             users.leave();
         }
         failure.rethrow(zxid); // the state machine may have swallowed a read error
+        return length;
     }
 
     private static <T> T opening(Zxid zxid, ReadErrorTracker.Access<T> access) {

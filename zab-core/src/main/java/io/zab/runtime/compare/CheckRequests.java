@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Starts comparisons and repairs. Each runs on its own thread, which proposes the steps and waits for the replies. */
+/** Starts comparisons, repairs and requested snapshots. Each runs on its own thread, which proposes the steps and waits for the replies. */
 public final class CheckRequests {
     private static final int RUNNING_MAX = 8;
     private static final long POLL_MILLIS = 10;
@@ -70,6 +70,23 @@ public final class CheckRequests {
     public CompletableFuture<ReplicaComparison> compare(Duration deadline) {
         long until = Nanos.until(deadline);
         return start("The replicas were not compared: ", () -> compare(false, List.of(), until));
+    }
+
+    public CompletableFuture<Zxid> snapshot(Duration deadline) {
+        long began = System.nanoTime();
+        long until = Nanos.until(deadline);
+        return start("This node has no new snapshot: ", () -> {
+            Zxid position = propose(new CheckRecord.TakeSnapshot(), until);
+            while (context.snapshots().durable().isBefore(position)) {
+                Throwable failure = context.snapshots().failureSince(began);
+                if (failure != null) {
+                    throw new IOException(failure + ". Its log has the details", failure);
+                }
+                context.requireBefore(until);
+                Thread.sleep(POLL_MILLIS);
+            }
+            return position;
+        });
     }
 
     public CompletableFuture<ReplicaComparison> repair(PeerId node, PeerId source, boolean forced, Duration deadline) {
@@ -126,9 +143,13 @@ public final class CheckRequests {
         return prepare;
     }
 
-    /** Waits until the nodes can take a view. After half of the time, only the required nodes are waited for. */
+    /**
+     * Waits until the nodes can take a view. Observers and a minority of the voters get the time that a snapshot should take
+     * (rule O5). After half of the deadline, only the required nodes are waited for.
+     */
     private Zxid prepare(List<PeerId> required, long until) throws IOException, InterruptedException {
         long halfTime = until - (until - System.nanoTime()) / 2;
+        long began = System.nanoTime();
         for (long pauseMillis = 50; ; pauseMillis = Math.min(2 * pauseMillis, 1000)) {
             Zxid prepare = propose(new CheckRecord.Prepare(), until);
             long silentAt = System.nanoTime() + ReplicaControl.SILENCE_NANOS;
@@ -146,6 +167,11 @@ public final class CheckRequests {
             }
             if (System.nanoTime() - halfTime >= 0) {
                 busy.keySet().retainAll(required);
+            } else if (System.nanoTime() - began
+                            >= ReplicaControl.SILENCE_NANOS
+                                    + 2 * context.snapshots().durationNanos()
+                    && isMajorityIdle(busy)) {
+                busy.keySet().removeIf(node -> !required.contains(node) && !node.equals(context.self()));
             }
             if (!busy.containsValue(true)) {
                 return prepare;
@@ -153,6 +179,11 @@ public final class CheckRequests {
             long retryAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
             await(() -> System.nanoTime() - retryAt >= 0, until);
         }
+    }
+
+    private boolean isMajorityIdle(Map<PeerId, Boolean> busy) {
+        Set<PeerId> voters = context.board().peer().members().voters();
+        return voters.stream().filter(voter -> !busy.getOrDefault(voter, true)).count() > voters.size() / 2;
     }
 
     private Zxid propose(CheckRecord record, long until) throws IOException, InterruptedException {
@@ -173,11 +204,11 @@ public final class CheckRequests {
         }
     }
 
-    private CompletableFuture<ReplicaComparison> start(String prefix, Callable<ReplicaComparison> request) {
+    private <T> CompletableFuture<T> start(String prefix, Callable<T> request) {
         if (context.stop().get() != null) {
             return ZabFuture.failed(new NodeClosedException(prefix + "the node has stopped"));
         }
-        ZabFuture<ReplicaComparison> future = new ZabFuture<>(callbacks.stages());
+        ZabFuture<T> future = new ZabFuture<>(callbacks.stages());
         boolean started = tryStart(() -> {
             try {
                 callbacks.complete(future, request.call());

@@ -104,7 +104,11 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     @Override
     public void onRecord(PeerId peer, CheckRecord record) {
-        inBatch.add(new Received(peer, record));
+        if (record instanceof CheckRecord.TakeSnapshot) {
+            context.snapshots().request();
+        } else {
+            inBatch.add(new Received(peer, record));
+        }
     }
 
     @Override

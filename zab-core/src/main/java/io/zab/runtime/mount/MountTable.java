@@ -1,6 +1,7 @@
 package io.zab.runtime.mount;
 
 import io.zab.ComparableState;
+import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
@@ -118,6 +119,15 @@ public final class MountTable {
             }
         }
         return all;
+    }
+
+    /** Returns the size of the state machines that report one. */
+    public long stateBytes() {
+        long bytes = application.machine instanceof SizedState sized ? sized.stateBytes() : 0;
+        for (MountSpec mount : mounts.values()) {
+            bytes += mount.machine() instanceof SizedState sized ? sized.stateBytes() : 0;
+        }
+        return bytes;
     }
 
     /** Names a state machine for an error message. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ public final class UnnamedMachine implements MachineView {
     }
 
     private final MachineKind kind;
-    private final boolean mayVote;
+    private BooleanSupplier votes;
     final SkippedState skipped;
     final StateMachine machine;
 
@@ -56,8 +57,13 @@ public final class UnnamedMachine implements MachineView {
     public UnnamedMachine(@Nullable StateMachine machine, boolean mayVote, SkippedState skipped) {
         this.kind = classify(machine, mayVote);
         this.machine = machine == null ? new StandInStore() : machine;
-        this.mayVote = mayVote;
+        this.votes = () -> mayVote;
         this.skipped = skipped;
+    }
+
+    /** Tells a listening observer from a voter. The answer may change only with the applied state, as a snapshot's format does. */
+    public void followMembership(BooleanSupplier isVoter) {
+        votes = isVoter;
     }
 
     public static MachineKind classify(@Nullable StateMachine machine, boolean mayVote) {
@@ -165,9 +171,10 @@ public final class UnnamedMachine implements MachineView {
                         : "the cluster has data for stateMachine(...), but this node was started without one");
     }
 
-    /** Format 1 cannot omit the state. After a restart, an observer would take its unused state for the cluster's. */
+    /** Format 1 cannot omit the state, and a node that restores an unused one takes it for the cluster's. */
     boolean fitsFormat1() {
-        return kind.acceptsWrites() && (used || mayVote || kind != MachineKind.APP);
+        return kind.acceptsWrites()
+                && (used || kind != MachineKind.APP || (votes.getAsBoolean() && allRunApplications()));
     }
 
     /** A voter also keeps an application's initial state, unless a peer is known to be unable to read it. */
@@ -175,9 +182,11 @@ public final class UnnamedMachine implements MachineView {
         if (used) {
             return !skipped.contains(0);
         }
-        return kind == MachineKind.APP
-                && !skipped.isAllowed()
-                && lastKnown.values().stream().allMatch(MachineKind.APP::equals);
+        return kind == MachineKind.APP && !skipped.isAllowed() && allRunApplications();
+    }
+
+    private boolean allRunApplications() {
+        return lastKnown.values().stream().allMatch(MachineKind.APP::equals);
     }
 
     MountVersion section() {

@@ -39,7 +39,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +131,21 @@ class SnapshotWriterTest {
         if (writing != null) {
             writing.join();
         }
+    }
+
+    @Test
+    @Timeout(10)
+    @Tag("integration")
+    void repeatedPostponementDoesNotStopSnapshots() throws Exception {
+        int attempts = 0;
+        while (store.calls.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            snapshots.postpone(2_500_000_000L);
+            write();
+            attempts++;
+            LockSupport.parkNanos(10_000_000);
+        }
+        assertThat(attempts).isGreaterThan(1);
+        assertThat(store.calls).containsExactly("write 1:1");
     }
 
     @Test

@@ -35,6 +35,7 @@ class CheckRecordTest {
         assertBytes(new CheckRecord.Reported(at, 2, false, true), "05 0000000400000002 00000002 00 01");
         assertBytes(new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3), "06 00000001 00000002 0000000000000003");
         assertBytes(new CheckRecord.Repaired(at, "no"), "07 0000000400000002 026e6f");
+        assertBytes(new CheckRecord.TakeSnapshot(), "14");
     }
 
     @Test
@@ -42,6 +43,7 @@ class CheckRecordTest {
         Zxid at = Zxid.of(1, 2);
         for (CheckRecord record : List.of(
                 new CheckRecord.Prepare(),
+                new CheckRecord.TakeSnapshot(),
                 new CheckRecord.Prepared(at, true),
                 new CheckRecord.Compare(at, true, true),
                 new CheckRecord.Digest(at, 1, "m".repeat(64), 2, 3, 4, 5, Zxid.NONE),

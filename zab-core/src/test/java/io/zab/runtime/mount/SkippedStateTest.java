@@ -98,6 +98,7 @@ class SkippedStateTest {
 
         voter.onRegistration(server);
         assertThat(voter.hasSection()).isFalse();
+        assertThat(voter.fitsFormat1()).isFalse();
 
         voter.onAnnouncement(server, new Announcement.OwnKind(MachineKind.APP));
         assertThat(voter.hasSection()).isTrue();

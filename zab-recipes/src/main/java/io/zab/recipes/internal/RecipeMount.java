@@ -8,6 +8,7 @@ import io.zab.MountListener;
 import io.zab.NodeStatus;
 import io.zab.OverloadedException;
 import io.zab.PeerId;
+import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StartException;
 import io.zab.StateDigest;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * anyway.
  */
 public final class RecipeMount extends RecipeThreads
-        implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
+        implements RecipeHost, SizedState, MountListener, TypedStateMachine<byte[], Object> {
     private static final int MOUNT_ID = 256;
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
@@ -111,6 +112,11 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public Snapshot snapshot() {
         return client.snapshot();
+    }
+
+    @Override
+    public long stateBytes() {
+        return client.state().usedBytes();
     }
 
     /** The log decides the snapshot's format, so all releases write the same bytes. Raise the version if that changes. */

@@ -19,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /replicas/compare} and {@code POST /replicas/repair}. */
+/** The actions on all replicas: a comparison, a repair and a snapshot. */
 public final class ReplicasRoute implements RouteTable {
     public static final String COMPARE = "/replicas/compare";
     public static final String REPAIR = "/replicas/repair";
+    public static final String SNAPSHOT = "/replicas/snapshot";
 
     private final ZabNode node;
 
@@ -39,7 +40,21 @@ public final class ReplicasRoute implements RouteTable {
                         Need.ADMIN,
                         (request, threads) ->
                                 respond(() -> new ClusterOperations(node, request.actor()).compare(request.timeout()))),
+                new Route("POST", SNAPSHOT, Need.ADMIN, (request, threads) -> snapshot(request)),
                 new Route("POST", REPAIR, Need.ADMIN, (request, threads) -> respond(() -> repair(request))));
+    }
+
+    private CompletableFuture<Response> snapshot(Request request) {
+        return new ClusterOperations(node, request.actor())
+                .snapshot(request.timeout())
+                .thenApply(zxid -> Response.json(200, Json.object("zxid", zxid)))
+                .exceptionally(ReplicasRoute::failure);
+    }
+
+    private static Response failure(Throwable thrown) {
+        return Audit.cause(thrown) instanceof NotAppliedException refusal
+                ? Response.refusedWrite(409, String.valueOf(refusal.getMessage()))
+                : Response.failure(thrown, true);
     }
 
     private CompletableFuture<Compared> repair(Request request) {
@@ -60,9 +75,7 @@ public final class ReplicasRoute implements RouteTable {
             return operation
                     .get()
                     .thenApply(compared -> Response.json(200, json(compared.result(), compared.summary())))
-                    .exceptionally(thrown -> Audit.cause(thrown) instanceof NotAppliedException refusal
-                            ? Response.refusedWrite(409, String.valueOf(refusal.getMessage()))
-                            : Response.failure(thrown, true));
+                    .exceptionally(ReplicasRoute::failure);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }

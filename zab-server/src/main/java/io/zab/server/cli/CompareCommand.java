@@ -26,12 +26,16 @@ class CompareCommand extends ClientCommand {
 
     /** Sends a request that returns a summary, and prints that after the prefix. */
     final Answer post(String target, String prefix) throws InterruptedException {
+        return post(target, prefix, "summary");
+    }
+
+    final Answer post(String target, String prefix, String field) throws InterruptedException {
         Answer answer = write((client, server, timeout) ->
                 client.send(server, "POST", target + "timeout=" + timeout.toMillis(), new byte[0], timeout));
         if (answer.status() == 404) {
             throw new CommandFailed(ExitStatus.FAILED, "The node runs a version without this command. Upgrade it");
         }
-        Object summary = expect(answer).json().get("summary");
+        Object summary = expect(answer).json().get(field);
         terminal.out().println(json ? answer.text().trim() : Terminal.escape(prefix + summary));
         return answer;
     }

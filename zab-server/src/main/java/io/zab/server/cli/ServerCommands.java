@@ -21,6 +21,7 @@ public final class ServerCommands implements CommandSet {
                                 "record",
                                 "salvage",
                                 "restore",
+                                "snapshot",
                                 "compare",
                                 "repair")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
@@ -52,6 +53,7 @@ public final class ServerCommands implements CommandSet {
             case "queue" -> QueueCommand.create(terminal);
             case "config" -> ConfigCommand.create(terminal);
             case "work" -> WorkCommand.create(terminal);
+            case "snapshot" -> new SnapshotCommand(terminal);
             case "compare" -> new CompareCommand(terminal);
             case "repair" -> new RepairCommand(terminal);
             case "verify" -> new VerifyCommand(terminal);

@@ -65,7 +65,7 @@ class TokenGateTest {
             POST /console/trigger /console/pause /console/resume /console/remove | write
             POST /console/redrive /console/discard /console/set /console/rollback | write
             POST /console/end /console/release | admin
-            POST /members /leader /backup /replicas/compare /replicas/repair /upgrade/finish | admin
+            POST /members /leader /backup /replicas/compare /replicas/repair /replicas/snapshot /upgrade/finish | admin
             DELETE /holds/a/1 /jobs/a/runs/1 /jobs//runs/ | admin
             """;
 

@@ -190,6 +190,7 @@ class EveryCommandTest {
     private void compareAndRepair() throws Exception {
         ask(true, "finish-upgrade");
         ask(true, "compare");
+        ask(true, "snapshot");
         if (kind == Kind.STANDALONE) {
             run(2, "repair --node 1 --from=1" + servers());
             return;

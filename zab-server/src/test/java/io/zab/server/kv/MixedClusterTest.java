@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers, nodes with only the recipes, and applications with their own state machine in one cluster. Node 9 observes. */
 @Tag("integration")
@@ -181,19 +183,16 @@ class MixedClusterTest {
         assertRefused(9, new byte[3], "stateMachine(...)");
     }
 
-    @Test
-    void observersSnapshotOfItsUnusedStateDoesNotMakeItApplyTheServersRecords() throws Exception {
-        start(1, new KvStore(), List.of());
-        snapshotEvery = 1;
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"9 | 1=a:1", "2 | 1=a:1,2=b:1"})
+    void observersSnapshotOfItsUnusedStateDoesNotMakeItApplyTheServersRecords(int id, String listed) {
+        start(1, new KvStore(), List.of()).readBarrier().join();
+        peers = listed;
         Count count = new Count();
-        boolean published = false;
-        while (!published) {
-            start(9, count, List.of()).readBarrier().join();
-            try (Stream<Path> files = Files.list(root.resolve("node9/snapshots"))) {
-                published = files.anyMatch(file -> file.toString().endsWith(".snap"));
-            }
-        }
-        ZabNode restarted = start(9, count, List.of());
+        start(id, count, List.of()).admin().takeSnapshot(WAIT).join();
+        ZabNode restarted = start(id, count, List.of());
 
         nodes.get(1).propose(PUT).join();
         restarted.readBarrier().join();

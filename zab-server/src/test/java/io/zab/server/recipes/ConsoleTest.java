@@ -152,6 +152,7 @@ class ConsoleTest {
     @CsvSource({
         "/backup, take backup",
         "/upgrade/finish, finish upgrade",
+        "/replicas/snapshot, take snapshot",
         "/leader?to=9, transfer leadership to node 9",
         "/members?remove=9, add voters [] and remove voters [9]",
         "/replicas/repair?node=1&from=1&force=true, force repair of node 1 from node 1"

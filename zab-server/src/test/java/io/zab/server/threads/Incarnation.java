@@ -42,6 +42,7 @@ final class Incarnation implements NodeListener {
     private final boolean listenerThrows;
     private final AtomicInteger open = new AtomicInteger();
     private volatile boolean mayFail;
+    private volatile boolean orphaned;
     private int requests;
 
     /** The machine that a process runs on. */
@@ -157,6 +158,10 @@ final class Incarnation implements NodeListener {
         throw new IllegalStateException("thrown by a test");
     }
 
+    void loseCluster() {
+        orphaned = true;
+    }
+
     void endExecutor() {
         executor.shutdownNow();
     }
@@ -165,6 +170,7 @@ final class Incarnation implements NodeListener {
     public void onRoleChange(RoleChange change) {
         boolean excused = switch (change.reason()) {
             case CLOSED -> true;
+            case CLUSTER_REPLACED -> orphaned;
             case STORAGE_FAILED -> disk.hasFailed();
             case STATE_MACHINE_FAILED -> mayFail;
             default -> false;

@@ -84,6 +84,7 @@ final class OperatedRun extends ThreadedRun {
             case WRONG_ROLLOUT -> repairs.rollOutWrongRelease(any, choices);
             case WRONG_VOTER -> repairs.outvote(voter, choices);
             case WRONG_OBSERVER -> repairs.outvoteAndRepair(observer, choices);
+            case HUNG_OBSERVER -> hangObserver(observer, correctVoterOtherThan(voter), choices);
             case COMPARE -> repairs.compare(any);
             case REPAIR -> repairs.repair(any, choices.nextBoolean());
             case RESIZE -> resizes.resize(voter, choices);
@@ -116,6 +117,23 @@ final class OperatedRun extends ThreadedRun {
             load(choices);
         }
         restart(id);
+    }
+
+    /** A voter takes a snapshot while a comparison finds an observer's snapshot hanging. */
+    private void hangObserver(int id, int voter, SplittableRandom choices) {
+        replaceObserver(id, choices);
+        serve();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        incarnations.get(id).ledger.whileWriting(released::join);
+        try {
+            writeSnapshots(voter, choices);
+            var comparison = node(voter).admin().compareReplicas(Duration.ofHours(1));
+            load(choices);
+            retry("VotersTakeSnapshots", deadline -> node(voter).admin().takeSnapshot(deadline));
+            supervise("ComparisonEnds", comparison::isDone);
+        } finally {
+            released.complete(null);
+        }
     }
 
     /** A voter misses more than two snapshots, and returns just as another one goes down. */

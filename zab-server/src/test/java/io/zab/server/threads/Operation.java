@@ -39,6 +39,7 @@ record Operation(Kind kind, int node, int variant) {
         COMPARE,
         REPAIR,
         WRONG_OBSERVER,
+        HUNG_OBSERVER,
         BACK_UP,
         RESTORE,
         SALVAGE,

@@ -68,11 +68,17 @@ final class Restores {
         run.serve();
         Path backup = backUp(id);
         List<Integer> nodes = List.copyOf(run.incarnations.descendingKeySet());
-        nodes.forEach(run::stop);
+        boolean keepsName = choices.nextBoolean();
+        // Under the same name, the stateless observer must notice the restore by itself.
+        List<Integer> stopped = nodes.stream()
+                .filter(other -> !keepsName || other != Deployment.STATELESS)
+                .toList();
+        stopped.forEach(run::stop);
+        run.incarnations.values().forEach(Incarnation::loseCluster);
         try {
             Path file = salvaged ? salvage(choices) : backup;
             Path directory = newPath();
-            deployment.cluster = run.cluster + "-restored" + files;
+            deployment.cluster = keepsName ? deployment.cluster : run.cluster + "-restored" + files;
             epochAbove += 100_000;
             Backups.restore(file, directory, deployment.cluster, id, Backups.verify(file), epochAbove);
             deployment.disks.clear();
@@ -86,7 +92,8 @@ final class Restores {
                     id, deployment.voters.stream().filter(other -> other != id).toList(), List.of());
         }
         resizes.awaitVoters();
-        nodes.stream().filter(other -> other >= Deployment.OBSERVER).forEach(run::restart);
+        stopped.stream().filter(other -> other >= Deployment.OBSERVER).forEach(run::restart);
+        nodes.forEach(other -> run.awaitReady("ObserverRejoins", other));
     }
 
     /** Salvages the voter with the highest zxid, with or without the application's code. */

@@ -112,6 +112,10 @@ public final class ClusterOperations {
         return audited("take backup", () -> node.admin().backup(file, timeout));
     }
 
+    public CompletableFuture<Zxid> snapshot(Duration timeout) {
+        return audited("take snapshot", () -> node.admin().takeSnapshot(timeout));
+    }
+
     public CompletableFuture<Compared> compare(Duration timeout) {
         return audited("compare replicas", () -> node.admin().compareReplicas(timeout))
                 .thenApply(result -> new Compared(result, result.toString()));

@@ -86,6 +86,7 @@ public final class MembersEndpoint {
         }
         ClusterOperations operations = new ClusterOperations(node, Responses.actor(security));
         return responses.await(timeout, deadline -> switch (action) {
+            case "snapshot" -> operations.snapshot(deadline).thenApply(zxid -> Map.of("zxid", zxid.toString()));
             case "leader" ->
                 operations.transfer(to == null ? null : PeerId.of(to), deadline).thenApply(leader -> {
                     Map<String, Object> body = members();
@@ -95,7 +96,7 @@ public final class MembersEndpoint {
             case "finish-upgrade" -> operations.finishUpgrade(deadline).thenApply(pending -> members());
             default ->
                 throw new IllegalArgumentException(
-                        "There is no action \"" + action + "\". Use leader or finish-upgrade");
+                        "There is no action \"" + action + "\". Use leader, snapshot or finish-upgrade");
         });
     }
 

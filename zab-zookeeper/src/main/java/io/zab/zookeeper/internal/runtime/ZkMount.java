@@ -7,6 +7,7 @@ import io.zab.MountHost;
 import io.zab.MountListener;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
+import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Timeouts;
@@ -46,7 +47,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The mount of a {@link ZkServer}. It starts and stops the server with the node, and feeds it the applied records. */
-public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffer, ErrorCode> {
+public final class ZkMount implements MountListener, SizedState, TypedStateMachine<ByteBuffer, ErrorCode> {
     private static final int MOUNT_ID = 257;
 
     /** Passes records through undecoded, so that the state machine can ignore a malformed one instead of stopping. */
@@ -126,6 +127,11 @@ public final class ZkMount implements MountListener, TypedStateMachine<ByteBuffe
     @Override
     public Snapshot snapshot() {
         return snapshots.of(machine.state());
+    }
+
+    @Override
+    public long stateBytes() {
+        return machine.state().tree().index().bytes();
     }
 
     /** The log decides the snapshot's format, so all releases write the same bytes. Raise the version if that changes. */

@@ -1,0 +1,13 @@
+package io.zab;
+
+/**
+ * A {@link StateMachine} or {@link TypedStateMachine} that knows its size. The node then takes a snapshot soon after the
+ * state has shrunk to half, so that a restart does not rebuild the larger state from the log.
+ */
+public interface SizedState {
+    /**
+     * Returns about how many bytes of heap the state takes. The node calls it on the thread of {@code apply} after each
+     * batch, so it must return a running total and not throw.
+     */
+    long stateBytes();
+}

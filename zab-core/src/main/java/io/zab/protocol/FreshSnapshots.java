@@ -1,0 +1,46 @@
+package io.zab.protocol;
+
+import io.zab.Zxid;
+import io.zab.message.HistoryRange;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** Lets empty followers wait for a new snapshot of the leader, so that they need not replay a long history. */
+final class FreshSnapshots {
+    /** A snapshot that takes longer has failed, or is too large to save much. */
+    private static final long WAIT_NANOS = 5_000_000_000L;
+
+    private record Waiter(FollowerProgress session, Zxid snapshot, long since) {}
+
+    private final PeerContext context;
+    private final Followers followers;
+    private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
+
+    FreshSnapshots(PeerContext context, Followers followers) {
+        this.context = context;
+        this.followers = followers;
+    }
+
+    /** Returns whether the session waits. A voting member never does, because the quorum may need it. */
+    boolean delays(FollowerProgress session, HistoryRange history) {
+        if (context.snapshotRequest == null || !history.last().equals(Zxid.NONE) || followers.isVoter(session)) {
+            return false;
+        }
+        Zxid coming = context.snapshotRequest.get();
+        return coming.isAfter(context.history.snapshot())
+                && waiting.add(new Waiter(session, coming, context.protocolNanos));
+    }
+
+    /** Returns a session whose wait has ended, or null. */
+    @Nullable
+    FollowerProgress next() {
+        waiting.removeIf(waiter -> !followers.has(waiter.session));
+        Waiter first = waiting.peek();
+        if (first == null
+                || (first.snapshot.isAfter(context.history.snapshot())
+                        && context.protocolNanos - first.since < WAIT_NANOS)) {
+            return null;
+        }
+        return waiting.remove().session;
+    }
+}
