@@ -6,6 +6,7 @@ import io.zab.server.admin.BackupRoute;
 import io.zab.server.admin.LeaderRoute;
 import io.zab.server.admin.MembersRoute;
 import io.zab.server.admin.ReplicasRoute;
+import io.zab.server.admin.UpgradeRoute;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.http.HttpServer;
@@ -54,6 +55,7 @@ public final class ServedCluster implements AutoCloseable {
             server.serve(recipes.or(new LeaderRoute(cluster.node(id)))
                     .or(new MembersRoute(cluster.node(id), true))
                     .or(new ReplicasRoute(cluster.node(id)))
+                    .or(new UpgradeRoute(cluster.node(id)))
                     .or(BackupRoute.of(cluster.node(id), Path.of("target")))
                     .or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
             routes.add(recipes);
