@@ -48,8 +48,14 @@ groups:
         expr: zab_tls_certificate_expiry_seconds - time() < 7 * 86400 or zab_tls_reload_failed == 1
         for: 10m
       - alert: ZabRecipesMemoryFillingUp
-        expr: max by(zab_cluster) (zab_recipes_memory_used_bytes / zab_recipes_memory_limit_bytes) > 0.8
-        for: 5m
+        expr: zab_recipes_memory_used_bytes / zab_recipes_memory_limit_bytes > 0.8
+        for: 1m
+      - alert: ZabQuotaFillingUp
+        expr: max by(zab_cluster) (zab_recipes_quota_usage) > 0.8
+        for: 1m
+      - alert: ZabStoreFillingUp
+        expr: zab_kv_memory_used_bytes / zab_kv_memory_limit_bytes > 0.8
+        for: 1m
       - alert: ZabHttpCertificateExpiring
         expr: zab_http_certificate_expiry_seconds - time() < 7 * 86400 or zab_http_reload_failed == 1
         for: 10m

@@ -959,6 +959,35 @@ paths:
           description: Success.
           content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
         default: {$ref: '#/components/responses/Failure'}
+  /console/budget:
+    post:
+      operationId: consoleBudget
+      summary: Set the memory budget to a size such as 512MB, or to "default".
+      tags: [console]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      requestBody: {$ref: '#/components/requestBodies/Value'}
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /console/quota:
+    post:
+      operationId: consoleQuota
+      summary: Set the quota of a namespace to a size such as 64MB, or to "none".
+      tags: [console]
+      x-right: admin
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/timeout'
+      requestBody: {$ref: '#/components/requestBodies/Value'}
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        default: {$ref: '#/components/responses/Failure'}
   /console/rollback:
     post:
       operationId: consoleRollback
@@ -1046,7 +1075,7 @@ components:
       in: path
       required: true
       description: >
-        One of instances, jobs, queues, backlogs, holds, settings, usage, namespaces, messages, dead and history. The last three
+        One of instances, jobs, queues, backlogs, holds, settings, usage, budget, namespaces, messages, dead and history. The last three
         need a name.
       schema: {type: string}
     If-Match:
@@ -1207,7 +1236,7 @@ components:
       name: name
       in: query
       required: true
-      description: The job, lock, queue or key.
+      description: The job, lock, queue, key or namespace.
       schema: {type: string}
     seen:
       name: seen
@@ -1469,6 +1498,10 @@ components:
         total: {type: integer}
         cursor: {type: [string, 'null']}
         denied: {type: object}
+        used: {type: integer, description: 'Only the budget has this and the following members.'}
+        budget: {type: integer}
+        limit: {type: integer}
+        limitingVoter: {type: [integer, 'null']}
     Name:
       type: object
       properties:

@@ -8,6 +8,7 @@ import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.console.Backlog;
+import io.zab.recipes.internal.console.Budgets;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import java.util.ArrayList;
@@ -118,6 +119,10 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                 BaseUnits.BYTES,
                 "Lowest of the budget and what the heaps of the voters and this node hold",
                 recipes::limitBytes);
+        meters.gauge(
+                "zab.recipes.quota.usage",
+                "Highest share of its quota that a namespace uses",
+                () -> Budgets.fullestQuota(recipes));
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
         bindDepths(meters, OTHER, OTHER);

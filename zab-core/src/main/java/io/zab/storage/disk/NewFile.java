@@ -3,17 +3,27 @@ package io.zab.storage.disk;
 import io.zab.ZabException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A file that appears under its name only when it is complete and durable, and never replaces another. It is written
  * under a temporary name in the same directory. On POSIX file systems, only the owner can access it.
  */
 public final class NewFile implements AutoCloseable {
+    private static final Pattern TEMPORARY = Pattern.compile("\\.zab-backup-(?:(\\d{10})(\\d{10}))?\\d+\\.tmp");
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+    private static final String PID_SPACE = pidSpace();
+
     private final Path target;
     private final Path directory;
     private final Path temporary;
@@ -38,7 +48,48 @@ public final class NewFile implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             throw new ZabException("Cannot write " + target + ": there is no directory " + directory + ". Create it");
         }
-        return new NewFile(target, directory, Files.createTempFile(directory, ".zab-backup-", ".tmp"));
+        deleteAbandoned(directory);
+        String writer = PID_SPACE.isEmpty()
+                ? ""
+                : PID_SPACE + tenDigits(ProcessHandle.current().pid());
+        return new NewFile(target, directory, Files.createTempFile(directory, ".zab-backup-" + writer, ".tmp"));
+    }
+
+    /** Identifies the machine or container within which process ids are unique; empty except on Linux. */
+    private static String pidSpace() {
+        try {
+            String space = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
+                    + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
+            return tenDigits(Integer.toUnsignedLong(space.hashCode()));
+        } catch (IOException | UnsupportedOperationException e) {
+            return "";
+        }
+    }
+
+    private static String tenDigits(long number) {
+        return String.format(Locale.ROOT, "%010d", number);
+    }
+
+    /**
+     * Deletes the temporary files whose writer has ended. Other machines may share the directory, so their files stay
+     * until they have not changed for an hour.
+     */
+    public static void deleteAbandoned(Path directory) {
+        long staleBefore = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Matcher name = TEMPORARY.matcher(String.valueOf(file.getFileName()));
+                if (name.matches()
+                        && (file.toFile().lastModified() < staleBefore
+                                || (PID_SPACE.equals(name.group(1))
+                                        && ProcessHandle.of(Long.parseLong(name.group(2)))
+                                                .isEmpty()))) {
+                    var unused = file.toFile().delete(); // It may belong to another user.
+                }
+            }
+        } catch (IOException | DirectoryIteratorException | UnsupportedOperationException e) {
+            // A directory that cannot be listed may still take a backup.
+        }
     }
 
     private static ZabException exists(Path target) {

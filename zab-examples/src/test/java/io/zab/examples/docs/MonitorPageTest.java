@@ -18,6 +18,8 @@ import io.zab.micrometer.ZkMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.job.Schedule;
 import io.zab.server.access.ApiSecurity;
+import io.zab.server.kv.KvLimit;
+import io.zab.server.kv.KvStore;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
@@ -73,6 +75,7 @@ class MonitorPageTest {
         discovering.discoverNames();
         new BackupMetrics(cluster.node(1), () -> Duration.ZERO, () -> Duration.ZERO).bindTo(REGISTRY);
         new TemplateMetrics(cluster.node(1), () -> 0, () -> 0, () -> 0).bindTo(REGISTRY);
+        new KvLimit(new KvStore(), () -> 0).bindTo(REGISTRY, cluster.node(1).status());
         new ZkMetrics(cluster.node(1), ZkServer.builder().build()).bindTo(REGISTRY);
         try (ApiSecurity api = new ApiSecurity(null, null, null)) {
             api.meters(cluster.node(1).status()).bindTo(REGISTRY);

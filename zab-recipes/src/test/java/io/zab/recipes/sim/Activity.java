@@ -36,6 +36,7 @@ enum Activity {
     RELEASED_JOB_RUNS,
     WALL_CLOCK_JUMPS,
     COUNTER_HISTORIES,
+    MEMORY_REFUSALS,
     LATCH_PASSES,
     BARRIER_TRIPS,
     /** Clients that attached again under their id. Only runs with clients have them. */

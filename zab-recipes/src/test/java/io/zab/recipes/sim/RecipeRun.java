@@ -62,6 +62,7 @@ final class RecipeRun implements Workload {
     private final Map<SimNode, Integer> pending = new HashMap<>();
     private final int leases;
     private final boolean hasJobs;
+    final boolean hasBudget;
     private final boolean hasApplications;
     private RunControl control;
     private Reference reference;
@@ -80,6 +81,7 @@ final class RecipeRun implements Workload {
     RecipeRun(long seed, int leases) {
         this.leases = leases;
         hasJobs = seed % 3 == 0;
+        hasBudget = seed % 20 == 10;
         hasApplications = seed % 9 == 2;
         random = Randoms.of(seed, "recipes");
     }
@@ -96,6 +98,9 @@ final class RecipeRun implements Workload {
         fillsLog = !oneIn(3);
         reference = new Reference(settings(PeerId.of(1)));
         sessions = new SessionChecks(this);
+        if (hasBudget) {
+            workloads.addAll(List.of(new BudgetWorkload(this), new LockWorkload(this)));
+        }
         while (workloads.isEmpty()) {
             RECIPES.stream()
                     .filter(recipe -> random.nextInt(5) < 2)

@@ -38,7 +38,8 @@ final class RestCheck {
         this.control = control;
         this.sessions = sessions;
         this.workloads = workloads;
-        this.restarts = run.clocksAreSound() && run.oneIn(3);
+        // A rolling restart offers messages, which a full cluster refuses.
+        this.restarts = run.clocksAreSound() && !run.hasBudget && run.oneIn(3);
     }
 
     boolean isDone() {

@@ -40,6 +40,8 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     final LeaseBound leaseBound;
 
+    long heapBytes = Long.MAX_VALUE;
+
     private final RecipeRun run;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private ProcessHost host;
@@ -214,6 +216,11 @@ final class SimNode implements ProcessClient, RecipeHost {
     @Override
     public long wallMillis() {
         return run.wallClocks.millisOf(id());
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
     }
 
     @Override

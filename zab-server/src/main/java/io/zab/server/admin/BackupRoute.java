@@ -9,6 +9,7 @@ import io.zab.server.http.Response;
 import io.zab.server.http.Route;
 import io.zab.server.http.RouteTable;
 import io.zab.server.http.Routes;
+import io.zab.storage.disk.NewFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,6 +48,7 @@ public final class BackupRoute implements RouteTable {
     }
 
     public static Routes of(ZabNode node, Path temporaryDirectory) {
+        NewFile.deleteAbandoned(temporaryDirectory);
         return new BackupRoute(node, temporaryDirectory);
     }
 

@@ -11,9 +11,12 @@ import io.zab.embedded.internal.Values;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.client.HeapMonitor;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.http.Routes;
 import io.zab.server.kv.KvCommand;
+import io.zab.server.kv.KvLimit;
 import io.zab.server.kv.KvRoutes;
 import io.zab.server.kv.KvStore;
 import io.zab.server.node.NodeRuntime;
@@ -143,6 +146,9 @@ class NodeCommand extends ServingCommand {
                 NodeRuntime runtime = new NodeRuntime(network.build())) {
             runtime.listen(address, security);
             KvStore store = new KvStore();
+            HeapMonitor heap = Engine.of(zab).client().heap();
+            heap.shareWithStore(store::stateBytes);
+            KvLimit limit = new KvLimit(store, heap::storeLimit);
             NodeEvents events = events(values.integer(Key.ID).orElse(null));
             ZabNodeBuilder builder =
                     settings.builder().stateMachine(store).mount(zab.mount()).listener(events);
@@ -152,11 +158,14 @@ class NodeCommand extends ServingCommand {
             runtime.scheduleBackups(settings.backups());
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             runtime.closeLast("the recipe routes", Duration.ofMillis(50), recipes::close);
-            Routes routes = new KvRoutes(node, store).or(recipes).or(new UnknownPathRoute());
+            Routes routes = new KvRoutes(node, store, limit).or(recipes).or(new UnknownPathRoute());
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
                     !settings.isStandalone() && values.flag(Key.DYNAMIC_MEMBERSHIP, true),
-                    new RecipeMetrics(node, zab, meteredNames),
+                    registry -> {
+                        new RecipeMetrics(node, zab, meteredNames).bindTo(registry);
+                        limit.bindTo(registry, node.status());
+                    },
                     routes);
             String warning = api.warning(address, "read and change all data");
             if (warning != null) {

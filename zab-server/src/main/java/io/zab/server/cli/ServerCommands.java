@@ -27,6 +27,7 @@ public final class ServerCommands implements CommandSet {
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")),
                 new Section("Inspect and clean up", List.of("instances", "usage", "purge")),
+                new Section("Limit the memory", List.of("budget", "quota")),
                 new Section("Replace ZooKeeper", List.of("zookeeper")),
                 new Section("Set up a shell", List.of("completion")));
     }
@@ -48,6 +49,8 @@ public final class ServerCommands implements CommandSet {
             case "instances" -> new InstancesCommand(terminal);
             case "usage" -> new UsageCommand(terminal);
             case "purge" -> new PurgeCommand.OfKind(terminal);
+            case "budget" -> new BudgetCommand(terminal);
+            case "quota" -> new QuotaCommand(terminal);
             case "holds" -> HoldsCommand.create(terminal);
             case "job" -> JobCommand.create(terminal);
             case "queue" -> QueueCommand.create(terminal);

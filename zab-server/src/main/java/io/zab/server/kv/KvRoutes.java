@@ -23,6 +23,7 @@ public final class KvRoutes implements RouteTable {
 
     private final ZabNode node;
     private final KvStore store;
+    private final KvLimit limit;
     private final List<Route> table = List.of(
             new Route("GET", "/kv/{key}", Need.READ, (request, threads) -> get(key(request), request)),
             new Route("PUT", "/kv/{key}", Need.WRITE, this::put),
@@ -30,7 +31,8 @@ public final class KvRoutes implements RouteTable {
             new Route("GET", "/dump", Need.READ, this::dump),
             new Route("GET", "/entries", Need.READ, (request, threads) -> entries(request)));
 
-    public KvRoutes(ZabNode node, KvStore store) {
+    public KvRoutes(ZabNode node, KvStore store, KvLimit limit) {
+        this.limit = limit;
         this.node = node;
         this.store = store;
     }
@@ -62,7 +64,9 @@ public final class KvRoutes implements RouteTable {
     }
 
     private CompletableFuture<Response> put(Request request, Executor threads) {
-        return new KvWrite(node, store, key(request), request, threads).put(request.body());
+        String key = key(request);
+        KvWrite write = new KvWrite(node, store, key, request, threads);
+        return limit.admit(key, request.body(), () -> write.put(request.body()));
     }
 
     private CompletableFuture<Response> delete(Request request, Executor threads) {

@@ -16,12 +16,17 @@ import org.pcollections.TreePMap;
  * the changed key, so keeping an old view is cheap at any size.
  */
 public final class KvState {
-    static final KvState EMPTY = new KvState(Zxid.NONE, TreePMap.empty());
+    static final KvState EMPTY = new KvState(Zxid.NONE, TreePMap.empty(), 0);
+
+    private static final int ENTRY_BYTES = 200;
+    private static final int REGION_BYTES = 1 << 20;
 
     private final Zxid zxid;
     private final TreePMap<String, KvEntry> tree;
+    private final long bytes;
 
-    private KvState(Zxid zxid, TreePMap<String, KvEntry> tree) {
+    private KvState(Zxid zxid, TreePMap<String, KvEntry> tree, long bytes) {
+        this.bytes = bytes;
         this.zxid = zxid;
         this.tree = tree;
     }
@@ -51,16 +56,36 @@ public final class KvState {
         tree.values().forEach(action);
     }
 
+    /** Returns the heap that the entries take at most. */
+    long bytes() {
+        return bytes;
+    }
+
+    long growth(String key, byte[] value) {
+        return charge(key, value) - chargeOf(key);
+    }
+
+    private long chargeOf(String key) {
+        KvEntry entry = tree.get(key);
+        return entry == null ? 0 : charge(key, entry.value());
+    }
+
+    /** G1 wastes the rest of a region that the next value does not fit into. */
+    private static long charge(String key, byte[] value) {
+        int perRegion = REGION_BYTES / (value.length + 16);
+        return ENTRY_BYTES + 2L * key.length() + (perRegion == 0 ? 2 * REGION_BYTES : REGION_BYTES / perRegion);
+    }
+
     KvState with(Zxid now, KvEntry entry) {
-        return new KvState(now, tree.plus(entry.key(), entry));
+        return new KvState(now, tree.plus(entry.key(), entry), bytes + growth(entry.key(), entry.value()));
     }
 
     KvState without(Zxid now, String key) {
-        return new KvState(now, tree.minus(key));
+        return new KvState(now, tree.minus(key), bytes - chargeOf(key));
     }
 
     KvState at(Zxid now) {
-        return new KvState(now, tree);
+        return new KvState(now, tree, bytes);
     }
 
     /** Returns a digest of all keys, zxids and values, for comparing the entries of two nodes. */

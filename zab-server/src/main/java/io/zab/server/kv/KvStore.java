@@ -1,5 +1,6 @@
 package io.zab.server.kv;
 
+import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
@@ -15,14 +16,32 @@ import org.jspecify.annotations.Nullable;
  * The key-value store as a deterministic state machine. Only the node's apply thread changes it; any thread may call
  * {@link #state()}.
  */
-public final class KvStore implements StateMachine, ServerStore {
+public final class KvStore implements StateMachine, ServerStore, SizedState {
     private static final int FORMAT = 1;
+
+    /** Stands for the state while a restore has dropped it. */
+    private static final KvState DROPPED = KvState.EMPTY.at(Zxid.NONE);
 
     private volatile KvState state = KvState.EMPTY;
 
-    /** Returns the current state. */
+    /** Returns the current state. It waits while a large store is replaced by a snapshot. */
     public KvState state() {
-        return state;
+        KvState current = state;
+        if (!current.equals(DROPPED)) {
+            return current;
+        }
+        synchronized (this) {
+            if (state.equals(DROPPED)) {
+                throw new IllegalStateException("This node could not restore the store. Use another node");
+            }
+            return state;
+        }
+    }
+
+    /** Returns the heap that the entries take at most. Any thread. */
+    @Override
+    public long stateBytes() {
+        return state.bytes();
     }
 
     @Override
@@ -84,7 +103,7 @@ public final class KvStore implements StateMachine, ServerStore {
     }
 
     @Override
-    public void restore(DataInputStream in) throws IOException {
+    public synchronized void restore(DataInputStream in) throws IOException {
         int format = in.readInt();
         if (format != FORMAT) {
             throw new IOException(
@@ -92,6 +111,9 @@ public final class KvStore implements StateMachine, ServerStore {
         }
         Zxid zxid = new Zxid(in.readLong());
         int entries = in.readInt();
+        if (stateBytes() > Runtime.getRuntime().maxMemory() / 8) {
+            state = DROPPED; // The heap may not hold both states.
+        }
         KvState restored = KvState.EMPTY.at(zxid);
         for (int i = 0; i < entries; i++) {
             byte[] key = bytes(in, in.readUnsignedShort());

@@ -40,7 +40,7 @@ final class ConsoleRoutes {
 
     private static Need need(OperatorAction action) {
         return switch (action) {
-            case END, RELEASE -> Need.ADMIN;
+            case END, RELEASE, BUDGET, QUOTA -> Need.ADMIN;
             case TRIGGER, PAUSE, RESUME, REMOVE, REDRIVE, DISCARD, SET, ROLLBACK -> Need.WRITE;
         };
     }
@@ -69,7 +69,8 @@ final class ConsoleRoutes {
         Map<String, String> reasons = new LinkedHashMap<>();
         for (OperatorAction action : OperatorAction.values()) {
             boolean allowed = need(action) == Need.ADMIN ? request.mayAdminister() : token == null || token.writes();
-            if (!allowed) {
+            // The page has no controls for the limits.
+            if (!allowed && action != OperatorAction.BUDGET && action != OperatorAction.QUOTA) {
                 reasons.put(
                         action.toString(),
                         token == null

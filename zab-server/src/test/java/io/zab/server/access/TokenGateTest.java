@@ -62,6 +62,7 @@ class TokenGateTest {
             GET /live/console.js /live/views.js /live/dialog.js | open
             GET /console/jobs /console/purge/counters | read
             POST /console/purge/counters | admin
+            POST /console/budget /console/quota | admin
             POST /console/trigger /console/pause /console/resume /console/remove | write
             POST /console/redrive /console/discard /console/set /console/rollback | write
             POST /console/end /console/release | admin

@@ -35,6 +35,9 @@ class HowToCommandsTest {
             servers.followPage("reference/http-api.md");
             servers.followPage("operate/bad-release.md");
             servers.followPage("operate/operate.md");
+            servers.followPage("operate/memory.md");
+            servers.expect(1, "zab quota mail none", "");
+            servers.expect(1, "zab budget default", "...256.0 MiB...");
             Properties settings = servers.serviceSettings("develop/share-a-cluster.md");
             settings.setProperty("zab.startup-timeout", "60s");
             settings.setProperty("zab.timeouts.follower", "5s");

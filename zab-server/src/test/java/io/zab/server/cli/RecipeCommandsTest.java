@@ -53,6 +53,19 @@ class RecipeCommandsTest {
     }
 
     @Test
+    void budgetAndQuotaRefuseDataUntilTheyAreRaised() throws Exception {
+        assertFails(2, "with a unit", "budget", "512");
+        assertFails(2, "ASCII letters", "quota", "a b", "1MB");
+        ok("quota", "tight", "0MB");
+        assertFails(1, "its quota is 0", "queue", "offer", "tight:out", "x");
+        assertThat(ok("budget", "100GB")).contains("budget  102400.0 MiB", "quota   tight: 0.0 MiB of 0.0 MiB");
+
+        ok("quota", "tight", "none");
+        ok("queue", "offer", "tight:out", "x");
+        assertThat(ok("budget", "default")).contains("budget  256.0 MiB").doesNotContain("quota");
+    }
+
+    @Test
     void stuckHoldOfAnyKindIsListedAndReleasedByItsToken() throws Exception {
         Hold stuck = cluster.nodes().get(2).zab().semaphore("stuck", 3).acquireBlocking(2);
         assertThat(ok("holds", "list", "stuck")).isEqualTo(stuck.token() + "\t2\t2\n");

@@ -17,7 +17,7 @@ public final class StoreRoutes {
     public static Routes of(ZabNode node, KvStore store) {
         return StatusRoute.of(node, () -> PLAINTEXT)
                 .or(HealthRoutes.of(node))
-                .or(new KvRoutes(node, store))
+                .or(new KvRoutes(node, store, new KvLimit(store, () -> Long.MAX_VALUE)))
                 .or(new UnknownPathRoute());
     }
 

@@ -2,6 +2,7 @@ package io.zab.server.threads;
 
 import io.zab.ZabNode;
 import io.zab.embedded.internal.ManagedNode;
+import io.zab.recipes.Coordination;
 import io.zab.server.threads.Operation.Kind;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;
@@ -97,6 +98,8 @@ final class OperatedRun extends ThreadedRun {
                 repairs.repairWrongNode();
                 restores.restore(voter, operation.kind() == Kind.SALVAGE, choices);
             }
+            case FILL -> Backlogs.fill(this, correctVoterOtherThan(voter), choices);
+            case DRAIN -> Backlogs.drain(this, correctVoterOtherThan(voter));
             case MISTAKES -> Mistakes.make(this, any, restores.newPath());
             case DISK_LOW -> inject(operation.kind(), withDisk, choices);
             default -> inject(operation.kind(), any, choices);
@@ -221,6 +224,10 @@ final class OperatedRun extends ThreadedRun {
     void deploy(int id, Release release) {
         deployment.releases.put(id, release);
         restart(id);
+    }
+
+    Coordination recipes(int id) {
+        return clients.get(id).recipes();
     }
 
     ZabNode node(int id) {

@@ -43,6 +43,8 @@ record Operation(Kind kind, int node, int variant) {
         BACK_UP,
         RESTORE,
         SALVAGE,
+        FILL,
+        DRAIN,
         MISTAKES,
 
         WRONG_ROLLOUT,

@@ -129,6 +129,20 @@ class ZabLockProviderTest {
         assertThat(slow.extend("report", owner, UUID.randomUUID(), second)).isFalse();
     }
 
+    @Test
+    void expiredLockIsTakenEvenIfItsKeyIsDeletedMeanwhile() {
+        new LockTable(zab.config()).acquire("report", UUID.randomUUID(), Duration.ZERO);
+        LockTable table = new LockTable((ConfigStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("put")) {
+                        zab.config().delete("shedlock/locks/report").join();
+                    }
+                    return method.invoke(zab.config(), arguments);
+                }));
+
+        assertThat(table.acquire("report", UUID.randomUUID(), HOUR)).isTrue();
+    }
+
     private long revision() {
         return zab.config().get("shedlock/locks/report").join().orElseThrow().revision();
     }

@@ -82,7 +82,7 @@ public final class HeapMonitor implements StateListener {
         }
         footprint = state.footprint();
         votersCapacity = state.budget().smallestHeap().capacity();
-        warnIfNearlyFull(footprint, footprint - state.usage().padding());
+        warnIfNearlyFull(footprint, footprint - state.overhead());
         if (!polling) {
             polling = true;
             client.scheduler().after(CHECK_NANOS, this::poll);

@@ -73,6 +73,9 @@ public final class Listings {
 
     /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
+        if (list.equals("budget")) {
+            return client.read(() -> true, current -> client.callLocked(() -> Budgets.describe(client.state())));
+        }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
             case "queues" -> afterRead(() -> queues(false));
@@ -98,7 +101,7 @@ public final class Listings {
                         RefusedException.NOT_FOUND,
                         "There is no list " + Checks.quote(list)
                                 + ". Use jobs, instances, queues, backlogs, messages, dead, holds, settings, history"
-                                + ", usage or namespaces");
+                                + ", usage, budget or namespaces");
         };
         return rows.thenApplyAsync(found -> select(found.get(), query), threads);
     }

@@ -10,6 +10,7 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
@@ -19,6 +20,7 @@ import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -52,8 +54,12 @@ public final class Operations {
      */
     public CompletableFuture<?> perform(
             OperatorAction action, String name, long seen, long to, @Nullable String value) {
-        Checks.require(Checks.name("name", name));
+        if (action != OperatorAction.BUDGET) {
+            Checks.require(Checks.name("name", name));
+        }
         return switch (action) {
+            case BUDGET, QUOTA ->
+                setLimit(action, name, Objects.toString(value, "").strip());
             case TRIGGER -> onJob("trigger", name, JobControl::trigger);
             case PAUSE -> onJob("pause", name, JobControl::pause);
             case RESUME -> onJob("resume", name, JobControl::resume);
@@ -69,6 +75,22 @@ public final class Operations {
             case SET -> setText(name, required(seen, "the key's revision, or 0 for a new key"), value);
             case ROLLBACK -> rollback(name, required(seen, "the key's revision, or 0 for a deleted key"), to);
         };
+    }
+
+    /** The name ":" selects the empty namespace, so that a forgotten name is an error. */
+    private CompletableFuture<?> setLimit(OperatorAction action, String name, String size) {
+        boolean quota = action == OperatorAction.QUOTA;
+        check(
+                quota || name.isEmpty(),
+                RefusedException.INVALID,
+                "The budget takes no name. To limit a namespace, set a quota");
+        Budget.Command command = quota
+                ? new Budget.Command.SetQuota(name.replaceFirst(":$", ""), Budgets.parse(size, "none"))
+                : new Budget.Command.SetBudget(Budgets.parse(size, "default"));
+        return logged(
+                quota ? "set quota " + size + " of namespace" : "set budget",
+                quota ? name : size,
+                engine.client().submit(null, engine.client().state().budget(), command, done -> true));
     }
 
     private static long required(long seen, String what) {

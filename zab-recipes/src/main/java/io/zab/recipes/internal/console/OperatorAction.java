@@ -16,7 +16,9 @@ public enum OperatorAction {
     REDRIVE,
     DISCARD,
     SET,
-    ROLLBACK;
+    ROLLBACK,
+    BUDGET,
+    QUOTA;
 
     public static OperatorAction named(String name) {
         return Stream.of(values())

@@ -34,6 +34,8 @@ public final class MessageHistory extends RecipeState<MessageHistory.Fail> {
 
     MessageHistory(ReplicatedState state, QueueState queues) {
         super(state, 91, Codec.records(Fail.class));
+        state.addOverhead(offerTimes, Table.ROW_BYTES / 4);
+        state.addOverhead(deaths, Table.ROW_BYTES / 2);
         this.queues = queues;
     }
 

@@ -76,6 +76,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         limits = new DeliveryLimits(state, this);
         history = new MessageHistory(state, this);
         this.deaths = deaths;
+        state.addOverhead(queues, Table.ROW_BYTES);
     }
 
     @Override

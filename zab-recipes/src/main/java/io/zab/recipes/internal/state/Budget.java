@@ -71,7 +71,7 @@ public final class Budget extends RecipeState<Budget.Command> {
     }
 
     public long limitWith(Heap heap) {
-        return Math.max(0, Math.min(configured(), heap.free() - state.usage().padding()));
+        return Math.max(0, Math.min(configured(), heap.free() - state.overhead()));
     }
 
     public Heap smallestHeap() {

@@ -53,7 +53,7 @@ public final class NamespaceUsage {
     }
 
     /** Returns the heap that large values can waste. A region of 1 MiB holds only three values of 256 KiB. */
-    public long padding() {
+    long padding() {
         return padding;
     }
 }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class ReplicatedState {
 
     private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
     private final List<Section> charged = new ArrayList<>();
+    private final List<LongSupplier> overheads = new ArrayList<>();
     private final List<Section> reserved = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
@@ -261,7 +263,21 @@ public final class ReplicatedState {
 
     /** Returns the heap that the charged rows take at most. */
     public long footprint() {
-        return usedBytes() + usage.padding();
+        return usedBytes() + overhead();
+    }
+
+    /** Returns the heap that the charges miss. It counts against a heap, but not against the budget. */
+    public long overhead() {
+        long bytes = usage.padding();
+        for (LongSupplier table : overheads) {
+            bytes += table.getAsLong();
+        }
+        return bytes;
+    }
+
+    /** Counts the heap that each row of a table, or its index, takes beyond its charge. */
+    public void addOverhead(Section table, long rowBytes) {
+        overheads.add(() -> rowBytes * table.size());
     }
 
     /** Checks growth that no namespace is charged for. */

@@ -70,6 +70,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     public WorkState(ReplicatedState state) {
         super(state, 5, Codec.records(WorkCommand.class));
         state.reserveFor(workers);
+        state.addOverhead(groups, Table.ROW_BYTES);
         names = new WorkExtension(state, this);
     }
 
