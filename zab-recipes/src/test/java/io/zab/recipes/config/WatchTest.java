@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.ResultLostException;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.OnClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,6 +243,7 @@ class WatchTest {
     }
 
     @Test
+    @OnClients.Skip("The cluster stores the results of a client")
     void snapshotCatchUpDeliversTheSkippedRevisions() throws Exception {
         watch("a");
         put("a", "1");
@@ -362,6 +364,8 @@ class WatchTest {
         Watch watch = watch("a");
         writeLargeValues(33);
         long last = put("b", "1");
+        cluster.advance(Duration.ofSeconds(1)); // A client learns of unrelated writes from its next ping.
+
         assertThat(watch.revision()).isEqualTo(last);
 
         watch.close();
@@ -398,6 +402,7 @@ class WatchTest {
     }
 
     @Test
+    @OnClients.Skip("A client checks each watch on the callback executor after it reconnects")
     void snapshotCatchUpAdvancesAnIdleWatchWithoutACallback() throws Exception {
         Watch watch = watch("a");
         cluster.node(2).stalled = true;

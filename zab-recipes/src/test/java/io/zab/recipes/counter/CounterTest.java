@@ -10,6 +10,7 @@ import io.zab.ResultLostException;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.OnClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.util.List;
@@ -71,6 +72,7 @@ class CounterTest {
     }
 
     @Test
+    @OnClients.Skip("The cluster stores the results of a client")
     void addThatASnapshotSkipsIsAppliedOnceAndLosesItsResult() throws IOException {
         cluster.node(2).stalled = true;
         CompletableFuture<Long> add = counter.addAndGet(1);

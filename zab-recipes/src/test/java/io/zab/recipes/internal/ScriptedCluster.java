@@ -295,7 +295,7 @@ public final class ScriptedCluster {
         this.version = version;
         this.fastRelease = fastRelease;
         // A cluster serves no client before its upgrade.
-        onClients = Boolean.TRUE.equals(OnNodesAndClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
+        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }
@@ -321,6 +321,14 @@ public final class ScriptedCluster {
     /** Returns how holders, runs and authors name {@link #zab}. */
     public PeerId peer(int id) {
         return zab(id).client().settings().self();
+    }
+
+    /** The inverse of {@link #peer}. */
+    public int idOf(PeerId peer) {
+        return nodes.keySet().stream()
+                .filter(id -> peer(id).equals(peer))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Starts a client of a node, and lets it attach. */

@@ -37,7 +37,7 @@ class JobOwnerTest {
     }
 
     private List<Integer> nodes() {
-        return job.status().nodes().stream().map(peer -> peer.value()).toList();
+        return job.status().nodes().stream().map(cluster::idOf).sorted().toList();
     }
 
     @Test
@@ -127,7 +127,7 @@ class JobOwnerTest {
         cluster.zab(3).job("shop:report", OFTEN, DEFAULTS).launchWith(job.starter(3));
         assertThatThrownBy(
                         () -> cluster.await(cluster.zab(3).lock("shop:billing").acquire()))
-                .hasMessageContainingAll("\"carts\"", "\"shop\"", "peer 2");
+                .hasMessageContainingAll("\"carts\"", "\"shop\"", "peer " + cluster.peer(2));
         job.advanceTo(11);
 
         cluster.zab(2).client().close("the node is closed");

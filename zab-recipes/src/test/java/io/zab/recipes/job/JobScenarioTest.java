@@ -14,6 +14,7 @@ import io.zab.recipes.Overview;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.job.RunnerClient;
+import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.io.IOException;
 import java.time.Duration;
@@ -388,7 +389,7 @@ class JobScenarioTest {
         List.copyOf(job.starts).forEach(start -> start.end().accept(null));
         job.advanceTo(15);
         assertThat(job.starts).hasSize(10_000);
-        Overview overview = cluster.zab(3).overview(name -> true);
+        Overview overview = cluster.zab(3).overviewOf(Namespace.NONE, null);
         assertThat(overview.jobTotals().runs(Outcome.SUCCEEDED)).isEqualTo(10_000);
         assertThat(overview.jobs()).hasSize(Overview.ENTRIES_MAX);
         assertThat(overview.truncated()).isTrue();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Codec;
 import io.zab.ResultLostException;
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.OnClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,6 +77,7 @@ class OfferAndOptionsTest {
     }
 
     @Test
+    @OnClients.Skip("The cluster stores the results of a client")
     void offerWhoseResultWasLostInASnapshotIsSafeToRepeat() throws IOException {
         cluster.node(2).stalled = true;
         CompletableFuture<Long> lost = queue(2, DEFAULTS).offer("job", KEY);

@@ -7,6 +7,7 @@ import io.zab.Codec;
 import io.zab.ResultLostException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.OnClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -225,6 +226,7 @@ class QueueScenarioTest {
     }
 
     @Test
+    @OnClients.Skip("The cluster stores the results of a client")
     void snapshotCatchUpLosesTheResultOfAnOfferButNotADelivery() throws Exception {
         var earlier = waitOn(2);
         cluster.node(2).stalled = true;

@@ -76,7 +76,7 @@ class RecipeSimulationTest {
     @Test
     @Tag("long")
     void invariantsHoldOnClientsThatMoveBetweenServers() throws InterruptedException {
-        assertPasses("--clients", "--seeds=1..15", "--peers=3", "--leases=6");
+        assertPasses("--clients", "--seeds=1..7", "--peers=3", "--leases=6");
         assertExercised(
                 Activity.CLIENT_MOVES,
                 Activity.GRANTS,

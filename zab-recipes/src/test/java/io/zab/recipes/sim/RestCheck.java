@@ -21,6 +21,9 @@ final class RestCheck {
     /** Covers the recipes' fixed delays, of which the gap between load reports is the longest. */
     private static final long LIMIT_FIXED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The cluster keeps a timer for each client that has gone. */
+    private static final long FORGET_CLIENTS_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private final RecipeRun run;
     private final RunControl control;
     private final SessionChecks sessions;
@@ -47,7 +50,10 @@ final class RestCheck {
     }
 
     void start() {
-        deadline = control.now() + LIMIT_LEASES * run.leaseNanos() + LIMIT_FIXED_NANOS;
+        deadline = control.now()
+                + LIMIT_LEASES * run.leaseNanos()
+                + LIMIT_FIXED_NANOS
+                + (run.hasClients() ? FORGET_CLIENTS_NANOS : 0);
         idleSince = control.now();
         pollLater();
     }

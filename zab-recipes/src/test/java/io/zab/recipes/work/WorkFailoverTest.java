@@ -3,6 +3,7 @@ package io.zab.recipes.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.OnClients;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,6 +72,7 @@ class WorkFailoverTest extends ScriptedGroup {
     }
 
     @Test
+    @OnClients.Skip("A client has no fast release")
     void fastReleaseMovesItemsWithoutWaitingForTheLease() {
         cluster = new ScriptedCluster(true);
         joinAll();
@@ -83,6 +85,7 @@ class WorkFailoverTest extends ScriptedGroup {
     }
 
     @Test
+    @OnClients.Skip("A client never leads")
     void newLeaderSpreadsItsPredecessorsItemsOverSlowWorkersTooAndCountsItsReserve() {
         cluster = new ScriptedCluster(true);
         options = options.leaderReserve(2);
@@ -102,6 +105,7 @@ class WorkFailoverTest extends ScriptedGroup {
     }
 
     @Test
+    @OnClients.Skip("A restarted client has a new id, so its session does not make the old one suspected")
     void restartedNodeGetsTheItemsOfItsOldProcessAndNothingElseMoves() {
         joinAll();
         putItems(9);
@@ -271,7 +275,7 @@ class WorkFailoverTest extends ScriptedGroup {
         assertThat(cluster.logSize()).isEqualTo(records);
         List<Set<String>> expected = List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         for (Assignment item : assignment()) {
-            expected.get(item.owner().orElseThrow().value() - 1).add(item.item());
+            expected.get(cluster.idOf(item.owner().orElseThrow()) - 1).add(item.item());
             assertThat(ledger.hold(item.item()).isValid()).isTrue();
         }
         assertThat(handlers.stream().map(Ledger.Handler::items)).containsExactlyElementsOf(expected);

@@ -9,6 +9,7 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.OnClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -211,6 +212,7 @@ class WorkGroupTest extends ScriptedGroup {
     }
 
     @Test
+    @OnClients.Skip("A client never leads")
     void leaderReserveFollowsTheLeader() {
         options = options.leaderReserve(3);
         joinAll();

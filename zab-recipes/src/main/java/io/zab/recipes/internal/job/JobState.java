@@ -243,7 +243,9 @@ public final class JobState extends RecipeState<JobCommand> {
         Origin origin = state.origins().of(join.runner().session());
         // A known job may be the one that frees memory. The limit on a session's claims bounds the excess.
         boolean known = knowsSchedule(name, join.schedule());
-        long moreBytes = known ? 0 : charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old));
+        long moreBytes = known && state.mayExceedBudget(join.runner())
+                ? 0
+                : charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old));
         Refusal refusal = Checks.first(
                 state.checkNewClaim(join.runner()),
                 Checks.name("name", name),

@@ -226,7 +226,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
         boolean available = index != null && attempts.admits(take.claim(), take.queue(), index);
         // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
         // memory. The limit on claims per session bounds the excess.
-        boolean needsMemory = take.queues() && (index == null || index.messages() == 0);
+        boolean needsMemory = take.queues()
+                && (index == null || index.messages() == 0 || !(available || state.mayExceedBudget(take.claim())));
         Refusal refusal = Checks.first(
                 state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
                 checkBounds(take.queue(), take.bounds(), sameBounds),

@@ -61,7 +61,9 @@ final class Commands {
     }
 
     void pump() {
-        while (host.uplink.isAnswering()
+        // A closing client has no time to find a better server.
+        while ((host.uplink.isAnswering()
+                        || (host.uplink.isAttached() && host.client().isClosed()))
                 && !unsent.isEmpty()
                 && lastNumber - acknowledged() < Clients.WINDOW
                 && sentBytes < Frame.COMMAND_WINDOW_BYTES) {

@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -261,11 +262,26 @@ final class Connection implements Gateway.Accepted {
                 .clients()
                 .encode(new Clients.Command.Forward(id, generation, number, frame.acknowledged(), frame.record()));
         caller().commands().add(new Admission.Proposal(record, rule.lane(), (result, failure) -> {
-            openCommands--;
-            openBytes -= bytes;
-            reply(number, result, failure);
+            explain(result, explained -> {
+                openCommands--;
+                openBytes -= bytes;
+                reply(number, explained, failure);
+            });
         }));
         return true;
+    }
+
+    /** Adds the largest user in the client's own namespace to a refusal for memory. The search needs no monitor. */
+    private void explain(@Nullable Object result, Consumer<@Nullable Object> then) {
+        String namespace = caller().hello().application().namespace();
+        if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.MEMORY && !namespace.isEmpty()) {
+            node.host().dispatchInternal(() -> {
+                Refusal explained = gateway.largestUser.explain(refusal, namespace);
+                node.runLocked(() -> then.accept(explained));
+            });
+        } else {
+            then.accept(result);
+        }
     }
 
     private void reply(long number, @Nullable Object result, @Nullable Throwable failure) {

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.internal.console.LargestUser;
 import io.zab.recipes.internal.state.Clients;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class Gateway {
     final Function<String, @Nullable Rights> tokens;
     final Admission admission;
     final Publisher publisher;
+    final LargestUser largestUser;
 
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
@@ -53,6 +55,7 @@ public final class Gateway {
         this.tokens = tokens;
         this.admission = new Admission(node);
         this.publisher = new Publisher(engine);
+        this.largestUser = new LargestUser(node);
         node.runLocked(() -> {
             node.observe(new StateListener() {
                 @Override

@@ -32,6 +32,7 @@ public final class Clients extends RecipeState<Clients.Command> {
     public static final Refusal FEWER_NAMESPACES = Refusal.invalid("the client's token has lost a namespace");
 
     static final int SESSIONS_MAX = 64;
+    static final int CLAIMS_BEYOND_BUDGET_MAX = 256;
 
     private static final int CODE = 80;
     private static final long RETENTION_NANOS = TimeUnit.MINUTES.toNanos(1);

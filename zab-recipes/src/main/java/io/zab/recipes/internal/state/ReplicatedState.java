@@ -369,6 +369,11 @@ public final class ReplicatedState {
         return claims == null ? Map.of() : claims;
     }
 
+    /** Returns whether a claim that may serve to free memory is admitted without any. A client gets only a few. */
+    public boolean mayExceedBudget(ClaimId claim) {
+        return !Clients.isClient(proposer) || claimsOf(claim.session()).size() < Clients.CLAIMS_BEYOND_BUDGET_MAX;
+    }
+
     public Set<ClaimId> claimIdsOf(long session) {
         return claimsOf(session).keySet();
     }

@@ -1,0 +1,6 @@
+package io.zab.recipes.barrier;
+
+import io.zab.recipes.internal.OnClients;
+
+@OnClients
+class BarrierOnClientsTest extends BarrierTest {}

@@ -1,0 +1,6 @@
+package io.zab.recipes.counter;
+
+import io.zab.recipes.internal.OnClients;
+
+@OnClients
+class CounterOnClientsTest extends CounterTest {}

@@ -1,0 +1,204 @@
+package io.zab.recipes.internal.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Codec;
+import io.zab.MountHost;
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.recipes.Hold;
+import io.zab.recipes.config.Setting;
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.internal.ScriptedClient;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.counter.CounterState;
+import io.zab.recipes.internal.namespace.Namespace;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.view.View;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A client of node 2 holds a lock, and its next server is node 3. */
+class ClientFailoverTest {
+    private static final Duration TWO_LEASES = ScriptedCluster.LEASE.multipliedBy(2);
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final ScriptedClient client = cluster.connect(2, "any");
+    private final Counter counter = client.zab.counter("counter");
+    private final Hold hold = cluster.await(client.zab.lock("lock").acquire());
+
+    ClientFailoverTest() {
+        client.server = cluster.node(3)::gateway;
+    }
+
+    @Test
+    void holdSurvivesAFrozenServerAndAnElection() {
+        client.wire.hold();
+        cluster.node(2).connected = false;
+        cluster.elect(3);
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+        assertThat(cluster.node(3).gateway().clients())
+                .extracting(ClientInfo::claims)
+                .containsExactly(1);
+    }
+
+    @Test
+    void idleClientWritesNothingAndReceivesNothingOfItsNeighbours() {
+        cluster.await(cluster.zab(1).config().put("key", new byte[100_000]));
+        int records = cluster.logSize();
+        cluster.advance(TWO_LEASES);
+        assertThat(cluster.logSize()).isEqualTo(records);
+        assertThat(client.wire.down().deliveredBytes).isLessThan(2000);
+    }
+
+    @Test
+    void commandsWithLostRepliesCompleteWithWhatHappenedToThem() {
+        client.wire.down().held = true;
+        cluster.node(2).rejections = 1;
+        var rejected = counter.addAndGet(1);
+        var applied = counter.addAndGet(10);
+        cluster.run();
+        client.wire.up().held = true;
+        var lost = counter.addAndGet(100);
+
+        assertThat(cluster.await(lost)).isEqualTo(110);
+        assertThat(applied).isCompletedWithValue(10L);
+        assertThatThrownBy(rejected::join).hasCauseInstanceOf(NotAppliedException.class);
+    }
+
+    @Test
+    void commandOfAnOlderConnectionIsVoid() {
+        Clients clients = cluster.zab(2).client().state().clients();
+        client.wire.reset();
+        cluster.await(counter.get());
+        byte[] add = client.zab.counterState().encode(new CounterState.Command.Add("counter", 1));
+        cluster.node(2)
+                .propose(
+                        clients.encode(new Clients.Command.Forward(client.host.id(), 1, 99, 0, add)),
+                        MountHost.Lane.DIRECT,
+                        TWO_LEASES,
+                        (result, failure) -> {});
+        cluster.run();
+        assertThat(cluster.await(counter.get())).isZero();
+    }
+
+    @Test
+    void barrierDoesNotCoverARequestThatArrivesAfterItsStart() {
+        List<String> passed = new ArrayList<>();
+        cluster.node(2).stalled = true;
+        for (String name : List.of("first", "second")) {
+            client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (reached, failure) -> passed.add(name));
+            cluster.run();
+        }
+        cluster.node(2).completeReads();
+        cluster.run();
+        assertThat(passed).containsExactly("first");
+    }
+
+    @Test
+    void silentClientLosesItsHoldAndLaterItsIdAndItsCommandIsNotRepeated() {
+        client.wire.down().held = true;
+        var sent = client.host.proposeWithoutDeadline(
+                client.zab.counterState().encode(new CounterState.Command.Add("counter", 1)), MountHost.Lane.DIRECT);
+        cluster.run();
+        client.paused = true;
+        cluster.await(cluster.zab(1).lock("lock").acquire());
+        assertThat(hold.isValid()).isFalse();
+        cluster.advance(Duration.ofSeconds(61));
+        assertThat(cluster.zab(1).client().state().clients().get(client.host.id()))
+                .isNull();
+
+        client.paused = false;
+        assertThatThrownBy(() -> cluster.await(sent)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(cluster.await(counter.get())).isEqualTo(1);
+    }
+
+    @Test
+    void leaderFreesAClientThatEndsWithItsServer() {
+        client.paused = true;
+        cluster.node(2).connected = false;
+        assertThat(cluster.advanceUntil(cluster.zab(1).lock("lock").acquire())).isLessThan(TWO_LEASES);
+        cluster.advance(Duration.ofSeconds(90));
+        assertThat(cluster.zab(1).client().state().clients().get(client.host.id()))
+                .isNull();
+    }
+
+    @Test
+    void grantThatADivergedServerInventedDoesNotSurviveAMove() {
+        var waiting = client.zab.lock("lock").acquire();
+        cluster.run();
+        long zxid = client.host.mirror.zxid();
+        View invented = new View.Grant(new ClaimId(client.zab.client().session().id(), 2), zxid, false);
+        client.wire.down().send(Frames.encode(new Frame.Update(zxid, zxid, List.of(invented), List.of())));
+        Hold second = cluster.await(waiting);
+        cluster.node(2).suspended = true;
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(second.isValid()).isFalse();
+    }
+
+    @Test
+    void restoreEndsTheLeaseAndAnOlderClusterIsRefused() {
+        cluster.clusterId = "restored";
+        client.wire.reset();
+        cluster.await(counter.get());
+        assertThat(hold.isValid()).isFalse();
+
+        ScriptedCluster older = new ScriptedCluster();
+        client.server = older.node(1)::gateway;
+        client.wire.reset();
+        cluster.advance(Duration.ofMillis(300));
+        older.run();
+        cluster.run();
+        assertThat(client.host.health().wrongCluster()).isTrue();
+    }
+
+    @Test
+    void largeMessagesArriveWithinTheWindowAndAcrossAMove() {
+        WorkQueue<byte[]> queue = client.zab.queue("queue", Codec.bytes(), QueueOptions.defaults());
+        var takes = IntStream.range(0, 10)
+                .mapToObj(any -> queue.take(TWO_LEASES, TWO_LEASES))
+                .toList();
+        cluster.run();
+        client.wire.up().held = true;
+        for (int i = 0; i < takes.size(); i++) {
+            cluster.await(cluster.zab(1)
+                    .queue("queue", Codec.bytes(), QueueOptions.defaults())
+                    .offer(new byte[200_000]));
+        }
+        client.wire.down().held = true;
+        client.wire.up().held = false;
+        cluster.run();
+        assertThat(client.wire.down().queuedBytes()).isBetween(200_000L, 500_000L);
+        takes.forEach(
+                take -> assertThat(cluster.await(take).orElseThrow().value()).hasSize(200_000));
+    }
+
+    @Test
+    void methodsWithoutAFutureAskTheServerAndKeepTheLastAnswer() {
+        assertThat(client.zab.usedBytes()).isEqualTo(cluster.usedBytes());
+        assertThat(client.zab.overviewOf(Namespace.NONE, null).locks()).hasSize(1);
+        client.wire.hold();
+        assertThat(client.zab.overviewOf(Namespace.NONE, null).locks()).hasSize(1);
+    }
+
+    @Test
+    void settingFollowsAChangeThatHappensDuringAMove() {
+        List<String> seen = new ArrayList<>();
+        Setting<String> setting = client.zab.config().setting("key", Codec.strings(), "default");
+        setting.onChange(seen::add);
+        cluster.run();
+        client.wire.hold();
+        cluster.await(cluster.zab(1).config().put("key", new byte[] {0, 0, 0, 1, 'a'}));
+        cluster.advance(TWO_LEASES);
+        assertThat(seen).containsExactly("default", "a");
+        assertThat(setting.get()).isEqualTo("a");
+    }
+}

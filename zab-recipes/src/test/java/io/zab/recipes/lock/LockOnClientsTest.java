@@ -1,0 +1,6 @@
+package io.zab.recipes.lock;
+
+import io.zab.recipes.internal.OnClients;
+
+@OnClients
+class LockOnClientsTest extends StuckHolderTest {}
