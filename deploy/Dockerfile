@@ -6,6 +6,6 @@ ENV PATH=/opt/zab/bin:$PATH
 ENV ZAB_JAVA_OPTS=-XX:MaxRAMPercentage=60
 USER 1000:1000
 WORKDIR /data
-EXPOSE 7400 8081
+EXPOSE 7400 7500 8081
 ENTRYPOINT ["zab"]
 CMD ["start", "--log", "info"]

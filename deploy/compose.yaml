@@ -1,13 +1,10 @@
 # Three servers and a stateless service. docs/operate/install.md has the steps.
 name: zab
 
-x-cluster: &cluster
+x-voter: &voter
   ZAB_CLUSTER: main
   ZAB_PEERS: 1=zab-1:7400,2=zab-2:7400,3=zab-3:7400
   ZAB_TLS_SHARED_KEY: /run/secrets/zab.key
-
-x-voter: &voter
-  <<: *cluster
   # Servers with empty volumes wait, unless you ask for a new cluster with JOIN_ONLY=false.
   ZAB_JOIN_ONLY: ${JOIN_ONLY:-true}
   ZAB_DATA_DIR: /data/zab
@@ -17,6 +14,7 @@ x-voter: &voter
   ZAB_HTTP_CERT: /run/secrets/api.pem
   ZAB_HTTP_KEY: /run/secrets/api.key
   ZAB_HTTP_TOKENS: /run/secrets/tokens
+  ZAB_CLIENT_ADDRESS: 0.0.0.0:7500 # with the same certificate and token file
 
 x-container: &container
   restart: unless-stopped
@@ -69,12 +67,12 @@ services:
     image: billing:1.0 # your service
     profiles: [service]
     environment:
-      <<: *cluster
-      ZAB_OBSERVER: "true"
+      ZAB_SERVERS: zab-1:7500,zab-2:7500,zab-3:7500
+      ZAB_TLS_CA: /run/secrets/api.pem
+      ZAB_TOKEN_FILE: /run/secrets/billing.token
       ZAB_NAMESPACE: billing
-      # Each replica holds the whole state. By default, the heap is only a quarter of mem_limit.
-      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
-    secrets: [zab.key]
+      ZAB_APPLICATION: billing
+    secrets: [api.pem, billing.token]
     stop_grace_period: 90s
     deploy:
       replicas: 2
@@ -96,3 +94,5 @@ secrets:
     file: secrets/api/api.key
   tokens:
     file: secrets/api/tokens
+  billing.token:
+    file: secrets/billing/billing.token

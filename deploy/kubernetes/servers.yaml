@@ -1,8 +1,8 @@
-# Three servers. docs/operate/kubernetes.md has the steps and explains the settings.
+# Three servers, for the namespace zab. docs/operate/kubernetes.md has the steps and explains the settings.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: zab-cluster # shared with the services
+  name: zab-cluster # shared with any observers
 data:
   ZAB_CLUSTER: main
   ZAB_PEERS: 1=zab-1.zab-peers:7400,2=zab-2.zab-peers:7400,3=zab-3.zab-peers:7400
@@ -22,6 +22,7 @@ data:
   ZAB_HTTP_CERT: /api/api.pem
   ZAB_HTTP_KEY: /api/api.key
   ZAB_HTTP_TOKENS: /api/tokens
+  ZAB_CLIENT_ADDRESS: 0.0.0.0:7500 # with the same certificate and token file
 ---
 apiVersion: v1
 kind: Service
@@ -43,6 +44,37 @@ spec:
   selector: {app: zab}
   ports:
     - {name: https, port: 8081}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: zab-clients # It has no affinity, so that a client can leave a frozen server.
+spec:
+  selector: {app: zab}
+  ports:
+    - {name: tcp-clients, port: 7500}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: zab
+spec:
+  podSelector:
+    matchLabels: {app: zab}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {} # the servers' own namespace
+    - from:
+        - namespaceSelector:
+            matchLabels: {zab-clients: "true"}
+      ports:
+        - {port: 7500}
+    - from:
+        - namespaceSelector:
+            matchLabels: {zab-http: "true"}
+      ports:
+        - {port: 8081}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -79,6 +111,7 @@ spec:
           ports:
             - {name: http, containerPort: 8081}
             - {name: zab, containerPort: 7400}
+            - {name: clients, containerPort: 7500}
           envFrom:
             - configMapRef: {name: zab-cluster}
             - configMapRef: {name: zab-server}
@@ -95,7 +128,7 @@ spec:
             capabilities: {drop: [ALL]}
           resources:
             requests: {cpu: "1", memory: 1Gi}
-            limits: {memory: 1Gi} # admits about 30 replicas of your services
+            limits: {memory: 1Gi}
           lifecycle:
             preStop:
               sleep: {seconds: 10}

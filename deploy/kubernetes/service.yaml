@@ -1,8 +1,9 @@
-# A stateless Spring Boot service that uses the servers of servers.yaml.
+# A stateless Spring Boot service in its own namespace. It is a client of the servers of servers.yaml.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: billing
+  namespace: billing
 spec:
   replicas: 2
   selector:
@@ -25,10 +26,11 @@ spec:
           image: billing:1.0
           ports:
             - {name: http, containerPort: 8080}
-          envFrom:
-            - configMapRef: {name: zab-cluster}
           env:
-            - {name: ZAB_OBSERVER, value: "true"}
+            - {name: ZAB_SERVERS, value: "zab-clients.zab.svc:7500"}
+            - {name: ZAB_TLS_CA, value: /zab/api.pem}
+            - {name: ZAB_TOKEN_FILE, value: /zab/billing.token}
+            - {name: ZAB_APPLICATION, value: billing}
             - {name: ZAB_NAMESPACE, value: billing}
             - name: JAVA_TOOL_OPTIONS
               value: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
@@ -54,9 +56,9 @@ spec:
             periodSeconds: 2
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
-            - {name: key, mountPath: /keys, readOnly: true}
+            - {name: zab, mountPath: /zab, readOnly: true}
       volumes:
         - name: tmp
           emptyDir: {}
-        - name: key
-          secret: {secretName: zab-key, defaultMode: 0440}
+        - name: zab
+          secret: {secretName: zab-client, defaultMode: 0440}

@@ -3,7 +3,7 @@
 module io.zab.embedded {
     requires transitive io.zab.recipes;
     requires com.cronutils;
-    requires io.zab.transport.netty;
+    requires transitive io.zab.transport.netty;
     requires org.slf4j;
     requires static org.jspecify;
 
@@ -11,6 +11,8 @@ module io.zab.embedded {
     exports io.zab.embedded.internal to
             io.zab.spring;
     exports io.zab.embedded.internal.admin to
+            io.zab.spring;
+    exports io.zab.embedded.internal.client to
             io.zab.spring;
     exports io.zab.embedded.internal.backup to
             io.zab.spring;

@@ -17,12 +17,14 @@ module io.zab.recipes {
     exports io.zab.recipes.work;
     exports io.zab.recipes.internal to
             io.zab.embedded,
+            io.zab.micrometer,
             io.zab.spring;
     exports io.zab.recipes.internal.remote to
             io.zab.embedded,
             io.zab.spring;
     exports io.zab.recipes.internal.client to
             io.zab.embedded,
+            io.zab.micrometer,
             io.zab.spring;
     exports io.zab.recipes.internal.console to
             io.zab.micrometer,

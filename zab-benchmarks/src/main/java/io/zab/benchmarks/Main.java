@@ -1,5 +1,6 @@
 package io.zab.benchmarks;
 
+import io.zab.benchmarks.clients.ClientsCommand;
 import io.zab.benchmarks.idle.IdleCommand;
 import io.zab.benchmarks.jobs.JobsCommand;
 import io.zab.benchmarks.load.Timing;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
             ScaleCommand.class,
             JobsCommand.class,
             ZookeeperCommand.class,
+            ClientsCommand.class,
             IdleCommand.class
         },
         showDefaultValues = true,

@@ -33,6 +33,7 @@ enum Row {
     MOVES,
     WATCHES,
     DELAYS,
+    CLIENT,
     REPLICA,
     JOIN;
 
@@ -62,6 +63,17 @@ enum Row {
             case QUEUE -> List.of(queue("three nodes", Cluster.NODES), queue("one node", 1));
             case CONFIG -> puts();
             case KILL -> kills();
+            case CLIENT ->
+                List.of(
+                        throughClients("Uncontended lock and unlock", 1.2, Locks::uncontended),
+                        throughClients(
+                                "One lock, 16 contenders",
+                                1.5,
+                                (cluster, timing) -> Locks.contended(cluster, 16, timing)),
+                        throughClients(
+                                "Queue offer, take, ack, 1 KiB, 64 in flight",
+                                8,
+                                (cluster, timing) -> Messages.measure(cluster, 64, Cluster.NODES, KIB, timing)));
             case REPLICA -> List.of(replicaLock());
             case JOIN -> joins();
             case BACKLOG ->
@@ -149,6 +161,15 @@ enum Row {
                 Comparison.Kind.THROUGHPUT,
                 label,
                 on(RecipeSystem.ZAB, "zab", ZabCluster::start, workload),
+                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload),
+                target);
+    }
+
+    private static Comparison throughClients(String label, double target, Workload workload) {
+        return new Comparison(
+                Comparison.Kind.THROUGHPUT,
+                label + ", through clients",
+                on(RecipeSystem.ZAB, "zab", ZabCluster::startWithClients, workload),
                 on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload),
                 target);
     }

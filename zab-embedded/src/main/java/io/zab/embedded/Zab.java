@@ -1,10 +1,13 @@
 package io.zab.embedded;
 
 import io.zab.Codec;
+import io.zab.NodeHealth;
 import io.zab.StartException;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.internal.Backend;
+import io.zab.embedded.internal.ClientProperties;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
@@ -38,12 +41,13 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A running node with its transport and its recipes. Thread-safe.
+ * The recipes, on a running node or on a client of servers. Thread-safe.
  *
  * <pre>{@code
  * try (Zab zab = Zab.fromEnvironment();
@@ -53,7 +57,8 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>The recipes' methods are those of {@link Coordination}. Each way to start has a variant that passes the node's
- * builder to a function just before the start, to add mounts, a state machine or a listener. A start that fails throws
+ * builder to a function just before the start, to add mounts, a state machine or a listener. A client has no builder,
+ * so those variants refuse {@code zab.servers}. A start that fails throws
  * {@link StartException} and leaves nothing running.
  *
  * <p>When the JVM shuts down, as on SIGTERM, a node that this class has started {@linkplain #onShutdown waits for
@@ -62,17 +67,20 @@ import java.util.function.Consumer;
  * work, so call {@code close()} before it.
  */
 public final class Zab implements AutoCloseable {
+    private static final Consumer<ZabNodeBuilder> NO_SETUP = builder -> {};
+
     /** Starts the work that {@link #finishBackgroundWork()} ends. */
     private final Coordination own;
 
-    private final ManagedNode managed;
+    private final Backend backend;
     private final Coordination recipes;
     private final Thread shutdownHook;
     private volatile ShutdownAction shutdownAction = ShutdownAction.OFF;
+    private boolean closed;
 
-    private Zab(ManagedNode managed) {
-        this.managed = managed;
-        this.recipes = managed.coordination();
+    private Zab(Backend backend) {
+        this.backend = backend;
+        this.recipes = backend.coordination();
         this.own = recipes.newScope();
         this.shutdownHook = new ShutdownHook(() -> {
             if (shutdownAction == ShutdownAction.INTERRUPT) {
@@ -87,7 +95,7 @@ public final class Zab implements AutoCloseable {
     public synchronized Zab onShutdown(ShutdownAction action) {
         shutdownAction = Objects.requireNonNull(action, "action");
         changeHooks(runtime -> runtime.removeShutdownHook(shutdownHook));
-        if (action != ShutdownAction.OFF) {
+        if (action != ShutdownAction.OFF && !closed) {
             changeHooks(runtime -> runtime.addShutdownHook(shutdownHook));
         }
         return this;
@@ -138,12 +146,14 @@ public final class Zab implements AutoCloseable {
      * {@code zab.id}, the node {@linkplain OwnId finds its own entry}. Only {@code zab.standalone=true} gives a
      * standalone node. With {@code zab.observer=true}, the node needs neither an id nor a directory.
      *
-     * <p>The call waits for the other nodes only if {@code zab.startup-timeout} is set.
+     * <p>With {@code zab.servers} and {@code zab.token} or {@code zab.token-file}, it starts a client instead of a node.
+     *
+     * <p>The call waits for the cluster only if {@code zab.startup-timeout} is set.
      *
      * @throws StartException if a key is missing, unknown or invalid; the message names it
      */
     public static Zab start(Properties properties) {
-        return start(properties, builder -> {});
+        return start(properties, NO_SETUP);
     }
 
     /** Like {@link #start(Properties)}, and lets {@code setup} add to the node. */
@@ -160,7 +170,7 @@ public final class Zab implements AutoCloseable {
      * It ignores the variables of zab's commands and those that Kubernetes sets for services.
      */
     public static Zab fromEnvironment() {
-        return fromEnvironment(builder -> {});
+        return fromEnvironment(NO_SETUP);
     }
 
     /** Like {@link #fromEnvironment()}, and lets {@code setup} add to the node. */
@@ -175,6 +185,13 @@ public final class Zab implements AutoCloseable {
                         "wait, interrupt or off",
                         text -> ShutdownAction.valueOf(text.toUpperCase(Locale.ROOT)))
                 .orElse(ShutdownAction.WAIT);
+        if (ClientProperties.areGiven(values)) {
+            if (!NO_SETUP.equals(setup)) {
+                values.report(Key.SERVERS
+                        + " starts no node, so there is no builder to set up. Omit that argument, or run an observer");
+            }
+            return new Zab(new ClientProperties(values).start()).onShutdown(action);
+        }
         return new Zab(new NodeSettings(values, ZabNode.builder(), new TransportSettings(NettyTransport.builder()))
                         .start(setup))
                 .onShutdown(action);
@@ -191,9 +208,46 @@ public final class Zab implements AutoCloseable {
                 Objects.requireNonNull(node, "node"), Objects.requireNonNull(recipes, "recipes"), null));
     }
 
-    /** Returns the node, for its status, health and administration. */
+    /**
+     * Wraps what the Spring Boot starter has started. Internal.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
+    public static Zab wrap(Backend backend) {
+        return new Zab(backend);
+    }
+
+    /** Returns the answers for liveness and readiness probes. */
+    public NodeHealth health() {
+        return backend.health();
+    }
+
+    /**
+     * Returns the node, for its status and administration.
+     *
+     * @throws IllegalStateException in a client
+     */
     public ZabNode node() {
-        return managed.node();
+        return managed().node();
+    }
+
+    /**
+     * Returns the node's TCP transport, for its {@linkplain NettyTransport#security() TLS status} and metrics. Do not close
+     * it. It is absent in a standalone node, in a client, and after {@link #of}.
+     */
+    public Optional<NettyTransport> transport() {
+        return backend instanceof ManagedNode managed && managed.transport() instanceof NettyTransport netty
+                ? Optional.of(netty)
+                : Optional.empty();
+    }
+
+    private ManagedNode managed() {
+        if (backend instanceof ManagedNode managed) {
+            return managed;
+        }
+        throw new IllegalStateException("This is a client of zab.servers, so it has no node and no backups."
+                + " Use health() for probes, and administer the cluster through a server");
     }
 
     /**
@@ -211,7 +265,7 @@ public final class Zab implements AutoCloseable {
     }
 
     private ScheduledBackups backups() {
-        ScheduledBackups backups = managed.backups();
+        ScheduledBackups backups = managed().backups();
         if (backups == null) {
             throw new IllegalStateException("This node schedules no backups. Start it with zab.backup.dir");
         }
@@ -353,8 +407,11 @@ public final class Zab implements AutoCloseable {
         try {
             recipes.finishBackgroundWork();
         } finally {
-            changeHooks(runtime -> runtime.removeShutdownHook(shutdownHook));
-            managed.close();
+            synchronized (this) {
+                closed = true;
+                changeHooks(runtime -> runtime.removeShutdownHook(shutdownHook));
+            }
+            backend.close();
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -23,19 +24,29 @@ public final class ConsumerMetrics implements MeterBinder, AutoCloseable {
     private static final String DELIVERIES = "zab.consumer.deliveries";
     private static final String DELIVERIES_DESCRIPTION = "Deliveries that this node's consumers have finished";
 
-    private final ZabNode node;
+    private final Function<MeterRegistry, Meters> tagged;
     private final Map<String, List<QueueConsumer>> byQueue;
     private final List<Meters> bindings = new ArrayList<>();
 
     /** @param consumers consumers that run on {@code node} */
     public ConsumerMetrics(ZabNode node, Collection<? extends QueueConsumer> consumers) {
-        this.node = Objects.requireNonNull(node, "node");
+        this(consumers, registry -> new Meters(registry, node));
+        Objects.requireNonNull(node, "node");
+    }
+
+    /** Creates a binder for a client, with the tags {@code zab.cluster=cluster} and {@code zab.node=client}. */
+    public ConsumerMetrics(Collection<? extends QueueConsumer> consumers, String cluster) {
+        this(consumers, registry -> Meters.ofClient(registry, cluster));
+    }
+
+    private ConsumerMetrics(Collection<? extends QueueConsumer> consumers, Function<MeterRegistry, Meters> tagged) {
+        this.tagged = tagged;
         this.byQueue = consumers.stream().distinct().collect(Collectors.groupingBy(QueueConsumer::queueName));
     }
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        Meters all = new Meters(registry, node);
+        Meters all = tagged.apply(registry);
         byQueue.forEach((queue, consumers) -> {
             Meters meters = all.group("name", queue).group("queue", queue);
             // The gauge keeps the list reachable for the counters.

@@ -31,6 +31,11 @@ final class Meters {
         this(registry, Tags.of("zab.cluster", node.status().cluster(), "zab.node", nodeTag(node)));
     }
 
+    /** Creates the meters of a client, whose id would create new time series whenever it is replaced. */
+    static Meters ofClient(MeterRegistry registry, String cluster) {
+        return new Meters(registry, Tags.of("zab.cluster", cluster, "zab.node", "client"));
+    }
+
     /** Creates meters without the tags of a node. */
     Meters(MeterRegistry registry) {
         this(registry, Tags.empty());

@@ -7,6 +7,7 @@ import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.console.Backlog;
 import io.zab.recipes.internal.console.Budgets;
 import io.zab.recipes.job.JobStatus;
@@ -22,6 +23,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,7 +70,8 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
 
     private static final QueueStats NO_MESSAGES = new QueueStats(0, 0, 0, 0, 0);
 
-    private final ZabNode node;
+    private final Function<MeterRegistry, Meters> tagged;
+    private final Supplier<PeerId> ownId;
     private final Coordination recipes;
     private final Set<String> names;
     private final Set<String> addedJobs = new HashSet<>();
@@ -96,7 +100,26 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
      *     {@link #OTHER}
      */
     public RecipeMetrics(ZabNode node, Coordination recipes, Collection<String> names) {
-        this.node = Objects.requireNonNull(node, "node");
+        this(registry -> new Meters(registry, node), () -> node.status().id(), recipes, names);
+        Objects.requireNonNull(node, "node");
+    }
+
+    /** Creates a binder for a client, with the tags {@code zab.cluster=cluster} and {@code zab.node=client}. */
+    public RecipeMetrics(Coordination recipes, Collection<String> names, String cluster) {
+        this(
+                registry -> Meters.ofClient(registry, cluster),
+                () -> Engine.of(recipes).client().settings().self(),
+                recipes,
+                names);
+    }
+
+    private RecipeMetrics(
+            Function<MeterRegistry, Meters> tagged,
+            Supplier<PeerId> ownId,
+            Coordination recipes,
+            Collection<String> names) {
+        this.tagged = tagged;
+        this.ownId = ownId;
         this.recipes = Objects.requireNonNull(recipes, "recipes");
         this.names = Set.copyOf(names);
         if (this.names.size() > Overview.ENTRIES_MAX) {
@@ -112,7 +135,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        Meters meters = new Meters(registry, node);
+        Meters meters = tagged.apply(registry);
         meters.gauge("zab.recipes.memory.used", BaseUnits.BYTES, "Size of the recipes' state", recipes::usedBytes);
         meters.gauge(
                 "zab.recipes.memory.limit",
@@ -241,7 +264,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private Reading reading() {
         Reading reading = latest;
         if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
-            PeerId self = node.status().id();
+            PeerId self = ownId.get();
             Overview overview = recipes.overview(names);
             Set<String> listed = new HashSet<>(queues.keySet());
             listed.addAll(foundQueueNames);

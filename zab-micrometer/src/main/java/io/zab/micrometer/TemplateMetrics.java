@@ -5,11 +5,12 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.ZabNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Publishes the meters of {@code ZabTemplate}. The Spring Boot starter binds it by itself. Thread-safe. */
 public final class TemplateMetrics implements MeterBinder, AutoCloseable {
-    private final ZabNode node;
+    private final Function<MeterRegistry, Meters> tagged;
     private final LongSupplier pending;
     private final LongSupplier dropped;
     private final LongSupplier unconfirmed;
@@ -17,7 +18,20 @@ public final class TemplateMetrics implements MeterBinder, AutoCloseable {
 
     /** Creates a binder from the numbers of messages that wait, were given up, and have no result. */
     public TemplateMetrics(ZabNode node, LongSupplier pending, LongSupplier dropped, LongSupplier unconfirmed) {
-        this.node = node;
+        this(pending, dropped, unconfirmed, registry -> new Meters(registry, node));
+    }
+
+    /** Creates a binder for a client, with the tags {@code zab.cluster=cluster} and {@code zab.node=client}. */
+    public TemplateMetrics(LongSupplier pending, LongSupplier dropped, LongSupplier unconfirmed, String cluster) {
+        this(pending, dropped, unconfirmed, registry -> Meters.ofClient(registry, cluster));
+    }
+
+    private TemplateMetrics(
+            LongSupplier pending,
+            LongSupplier dropped,
+            LongSupplier unconfirmed,
+            Function<MeterRegistry, Meters> tagged) {
+        this.tagged = tagged;
         this.pending = pending;
         this.dropped = dropped;
         this.unconfirmed = unconfirmed;
@@ -25,7 +39,7 @@ public final class TemplateMetrics implements MeterBinder, AutoCloseable {
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        Meters meters = new Meters(registry, node);
+        Meters meters = tagged.apply(registry);
         meters.gauge("zab.template.pending", "Committed messages that are not stored yet", pending::getAsLong);
         meters.total("zab.template.dropped", "Messages that were given up", dropped, LongSupplier::getAsLong);
         meters.total(

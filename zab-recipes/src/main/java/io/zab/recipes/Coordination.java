@@ -10,6 +10,7 @@ import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.RecipeMount;
+import io.zab.recipes.internal.RemoteRecipes;
 import io.zab.recipes.internal.client.Scope;
 import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.job.Job;
@@ -27,9 +28,10 @@ import io.zab.recipes.work.WorkOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point to the recipes of one node.
+ * The entry point to the recipes of one node or client.
  *
  * <pre>{@code
  * Coordination zab = Coordination.create();
@@ -81,11 +83,11 @@ public final class Coordination {
     }
 
     private final Engine engine;
-    private final Mount<?, ?, ?> mount;
+    private final @Nullable Mount<?, ?, ?> mount;
     private final Scope scope;
     private final Namespace namespace;
 
-    private Coordination(Engine engine, Mount<?, ?, ?> mount, Scope scope, Namespace namespace) {
+    private Coordination(Engine engine, @Nullable Mount<?, ?, ?> mount, Scope scope, Namespace namespace) {
         this.engine = engine;
         this.mount = mount;
         this.scope = scope;
@@ -103,8 +105,31 @@ public final class Coordination {
         return new Coordination(recipes.engine(), recipes.mount(), Scope.NODE, new Namespace(options.namespace()));
     }
 
-    /** Returns the mount to pass to {@link ZabNodeBuilder#mount}. */
+    /**
+     * Wraps the recipes of a client. Internal.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
+    public static Coordination wrap(RemoteRecipes recipes) {
+        Engine engine = recipes.engine();
+        return new Coordination(
+                engine,
+                null,
+                Scope.NODE,
+                new Namespace(engine.client().application().namespace()));
+    }
+
+    /**
+     * Returns the mount to pass to {@link ZabNodeBuilder#mount}.
+     *
+     * @throws IllegalStateException in a client
+     */
     public Mount<?, ?, ?> mount() {
+        if (mount == null) {
+            throw new IllegalStateException(
+                    "These recipes belong to a client, which has no mount. For a node, call Coordination.create()");
+        }
         return mount;
     }
 

@@ -119,8 +119,8 @@ public final class CoordinationOptions {
 
     /**
      * Separates this service's names and configuration keys from those of other services. Each is stored as {@code
-     * namespace:name}, which must fit {@link Limits#NAME_BYTES}. A namespace is no security boundary: every node has all
-     * data, and can use it through {@link Coordination#inNamespace}.
+     * namespace:name}, which must fit {@link Limits#NAME_BYTES}. A client's token limits it to certain namespaces.
+     * A node has all data, and can use it through {@link Coordination#inNamespace}.
      *
      * <p>Changing the namespace moves no data. While an earlier instance of the same {@linkplain #application(String)
      * application} has a session with another namespace, this node's requests for holds and messages are refused.

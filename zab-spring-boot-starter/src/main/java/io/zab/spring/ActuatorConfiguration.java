@@ -5,7 +5,9 @@ import io.zab.ZabNode;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.PropertyException;
 import io.zab.embedded.internal.backup.ScheduledBackups;
+import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.micrometer.BackupMetrics;
+import io.zab.micrometer.ConsumerMetrics;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
@@ -17,15 +19,36 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Adds the health indicators and metrics of a running node. */
+/** Adds the health indicators and metrics of a running node or client. */
 @Configuration(proxyBeanMethods = false)
 @Import(HealthConfiguration.class)
 final class ActuatorConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
+    @Conditional(Mode.Client.class)
+    static class ClientMetrics {
+        @Bean
+        @ConditionalOnMissingBean
+        RecipeMetrics zabRecipeMetrics(ManagedClient client, ZabProperties properties) {
+            return PropertyException.naming(
+                    "zab.metrics.recipe-names",
+                    () -> new RecipeMetrics(
+                            client.coordination(), properties.metrics().recipeNames(), client.cluster()));
+        }
+
+        @Bean
+        MethodMetrics zabListenerMetrics(ManagedClient client, List<RecipeMetrics> recipes) {
+            return new MethodMetrics(consumers -> new ConsumerMetrics(consumers, client.cluster()), recipes);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    @Conditional(Mode.Node.class)
     static class Metrics {
         @Bean
         @ConditionalOnMissingBean
@@ -52,7 +75,7 @@ final class ActuatorConfiguration {
 
         @Bean
         MethodMetrics zabListenerMetrics(ZabNode node, List<RecipeMetrics> recipes) {
-            return new MethodMetrics(node, recipes);
+            return new MethodMetrics(consumers -> new ConsumerMetrics(node, consumers), recipes);
         }
 
         @Bean

@@ -26,6 +26,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Adds the Actuator endpoints that the application exposes and grants access to. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+@Conditional(Mode.Node.class)
 final class EndpointConfiguration {
     @Bean
     @ConditionalOnAvailableEndpoint

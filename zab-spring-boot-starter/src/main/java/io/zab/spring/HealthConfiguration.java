@@ -1,6 +1,6 @@
 package io.zab.spring;
 
-import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.Backend;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,9 +20,9 @@ final class HealthConfiguration {
             "${management.health.zab.enabled:${management.health.defaults.enabled:true}}";
 
     private static Supplier<HealthReport> reporter(
-            ObjectProvider<ManagedNode> provider, Function<ManagedNode, HealthReport> check) {
-        ManagedNode managed = provider.getIfAvailable();
-        return managed == null ? HealthReport::disabled : () -> check.apply(managed);
+            ObjectProvider<Backend> provider, Function<Backend, HealthReport> check) {
+        Backend backend = provider.getIfAvailable();
+        return backend == null ? HealthReport::disabled : () -> check.apply(backend);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -31,15 +31,15 @@ final class HealthConfiguration {
     static class Boot3Health {
         @Bean
         @ConditionalOnMissingBean(name = "zabHealthIndicator")
-        HealthIndicator zabHealthIndicator(ObjectProvider<ManagedNode> managed) {
-            Supplier<HealthReport> report = reporter(managed, HealthReport::readiness);
+        HealthIndicator zabHealthIndicator(ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::readiness);
             return () -> convert(report.get());
         }
 
         @Bean
         @ConditionalOnMissingBean(name = "zabLivenessHealthIndicator")
-        HealthIndicator zabLivenessHealthIndicator(ObjectProvider<ManagedNode> managed) {
-            Supplier<HealthReport> report = reporter(managed, HealthReport::liveness);
+        HealthIndicator zabLivenessHealthIndicator(ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::liveness);
             return () -> convert(report.get());
         }
 
@@ -55,16 +55,16 @@ final class HealthConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "zabHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator zabHealthIndicator(
-                ObjectProvider<ManagedNode> managed) {
-            Supplier<HealthReport> report = reporter(managed, HealthReport::readiness);
+                ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::readiness);
             return () -> convert(report.get());
         }
 
         @Bean
         @ConditionalOnMissingBean(name = "zabLivenessHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator zabLivenessHealthIndicator(
-                ObjectProvider<ManagedNode> managed) {
-            Supplier<HealthReport> report = reporter(managed, HealthReport::liveness);
+                ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::liveness);
             return () -> convert(report.get());
         }
 

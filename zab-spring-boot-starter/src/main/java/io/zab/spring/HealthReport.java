@@ -6,6 +6,7 @@ import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.recipes.internal.console.Conflicts;
 import java.util.LinkedHashMap;
@@ -16,7 +17,12 @@ import java.util.Set;
 /** The content of a health indicator, independent of the Spring Boot version. The status is an Actuator code. */
 record HealthReport(String status, Map<String, Object> details) {
     /** Returns the node's readiness, or OUT_OF_SERVICE if a conflict with another deployment keeps it from working. */
-    static HealthReport readiness(ManagedNode managed) {
+    static HealthReport readiness(Backend backend) {
+        if (!(backend instanceof ManagedNode managed)) {
+            NodeHealth health = backend.health();
+            return new HealthReport(
+                    status(health), Map.of("reason", health.ready().reason(), "role", "CLIENT"));
+        }
         HealthReport report = readiness(managed.node());
         String conflict = report.status.equals("UP")
                 ? Conflicts.find(managed.coordination()).orElse(null)
@@ -64,7 +70,11 @@ record HealthReport(String status, Map<String, Object> details) {
         details.put(
                 "safeToRestartReason",
                 NodeOptions.withPropertyNames(health.safeToRestart().reason()));
-        return new HealthReport(health.ready().ok() ? "UP" : health.live().ok() ? "OUT_OF_SERVICE" : "DOWN", details);
+        return new HealthReport(status(health), details);
+    }
+
+    private static String status(NodeHealth health) {
+        return health.ready().ok() ? "UP" : health.live().ok() ? "OUT_OF_SERVICE" : "DOWN";
     }
 
     private static List<Integer> values(Set<PeerId> ids) {
@@ -77,8 +87,8 @@ record HealthReport(String status, Map<String, Object> details) {
     }
 
     /** Returns DOWN only if the process needs a restart. */
-    static HealthReport liveness(ManagedNode managed) {
-        NodeHealth.Check live = managed.node().health().live();
+    static HealthReport liveness(Backend backend) {
+        NodeHealth.Check live = backend.health().live();
         return new HealthReport(live.ok() ? "UP" : "DOWN", Map.of("reason", live.reason()));
     }
 }

@@ -14,7 +14,7 @@ import org.springframework.core.annotation.Order;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class SecretFailureAnalyzer extends AbstractFailureAnalyzer<BindException> {
     private static final String PASSWORDS = "zab.zookeeper.sasl-users";
-    private static final Pattern SUSPECT = Pattern.compile("zab\\.(zoo|zk|.*(sasl|digest)).*");
+    private static final Pattern SUSPECT = Pattern.compile("zab\\.(zoo|zk|.*(sasl|digest|tok)).*");
 
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable rootFailure, BindException cause) {

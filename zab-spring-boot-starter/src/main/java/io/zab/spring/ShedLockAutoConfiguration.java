@@ -1,6 +1,6 @@
 package io.zab.spring;
 
-import io.zab.embedded.internal.ManagedNode;
+import io.zab.embedded.internal.Backend;
 import io.zab.recipes.Coordination;
 import io.zab.spring.shedlock.ZabLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -27,7 +27,7 @@ public final class ShedLockAutoConfiguration {
     @ConditionalOnClass(LockProvider.class)
     static class Provider {
         @Bean
-        @ConditionalOnBean(ManagedNode.class)
+        @ConditionalOnBean(Backend.class)
         @ConditionalOnMissingBean(LockProvider.class)
         ZabLockProvider zabShedLockProvider(Coordination coordination) {
             LOG.info("ShedLock keeps its locks in zab, because the application has no other LockProvider");

@@ -1,8 +1,10 @@
 package io.zab.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.PropertyException;
+import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.micrometer.TemplateMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.queue.QueueOptions;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
@@ -31,14 +34,14 @@ final class TemplateConfiguration {
     }
 
     @Bean(BUFFER)
-    SendBuffer zabSendBuffer(ManagedNode managed, ZabProperties properties, Environment environment) {
+    SendBuffer zabSendBuffer(Backend backend, ZabProperties properties, Environment environment) {
         DataSize size = properties.template().bufferMax();
         long bytes = size == null ? Runtime.getRuntime().maxMemory() / 4 : size.toBytes();
         if (bytes < 1) {
             throw new PropertyException("zab.template.buffer-max is " + size + ". Use a positive size, such as 64MB");
         }
         SendBuffer buffer = new SendBuffer(
-                managed.node(),
+                backend,
                 bytes,
                 Objects.requireNonNullElse(properties.proposeTimeout(), Duration.ofSeconds(10)),
                 Binder.get(environment)
@@ -76,6 +79,13 @@ final class TemplateConfiguration {
     @ConditionalOnClass(MeterBinder.class)
     static class Metrics {
         @Bean
+        @Conditional(Mode.Client.class)
+        TemplateMetrics zabClientTemplateMetrics(ManagedClient client, SendBuffer buffer) {
+            return new TemplateMetrics(buffer::pending, buffer::dropped, buffer::unconfirmed, client.cluster());
+        }
+
+        @Bean
+        @Conditional(Mode.Node.class)
         TemplateMetrics zabTemplateMetrics(ManagedNode managed, SendBuffer buffer) {
             return new TemplateMetrics(managed.node(), buffer::pending, buffer::dropped, buffer::unconfirmed);
         }

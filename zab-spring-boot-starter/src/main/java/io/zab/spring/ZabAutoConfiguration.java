@@ -8,10 +8,14 @@ import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
+import io.zab.embedded.internal.Backend;
+import io.zab.embedded.internal.ClientProperties;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
 import io.zab.embedded.internal.PropertyException;
+import io.zab.embedded.internal.Values;
+import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.recipes.Coordination;
 import io.zab.spring.internal.method.MethodLifecycle;
 import io.zab.spring.internal.test.TestHint;
@@ -21,6 +25,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -32,6 +37,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
@@ -43,6 +49,8 @@ import org.springframework.transaction.TransactionExecutionListener;
 /**
  * Starts a node from the {@code zab.*} properties, and provides the {@link Zab}, {@link ZabNode},
  * {@link Coordination}, {@link ClusterAdmin}, {@link ZabTemplate} and {@link JsonCodecs} beans.
+ *
+ * <p>With {@code zab.servers} it starts a client instead, and there is no {@code ZabNode} or {@code ClusterAdmin} bean.
  *
  * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node. With
@@ -63,6 +71,7 @@ public final class ZabAutoConfiguration {
     ZabAutoConfiguration() {}
 
     @Bean
+    @Conditional(Mode.Node.class)
     NodeEventPublisher zabEventPublisher(ApplicationEventPublisher publisher) {
         return new NodeEventPublisher(publisher);
     }
@@ -74,6 +83,7 @@ public final class ZabAutoConfiguration {
      */
     @Bean
     @Lazy(false) // The other nodes need this one for their quorum, even if this application has not used it yet.
+    @Conditional(Mode.Node.class)
     ManagedNode zabManagedNode(
             ZabProperties properties,
             ConfigurableEnvironment environment,
@@ -84,10 +94,7 @@ public final class ZabAutoConfiguration {
             ObjectProvider<Transport> transport,
             ObjectProvider<SslBundles> bundles)
             throws InterruptedException {
-        List<String> ignored = IgnoredVariables.in(environment);
-        if (!ignored.isEmpty()) {
-            LOG.warn("Ignoring {}: zab has no such properties. Check the spelling", ignored);
-        }
+        warnAboutIgnored(environment);
         NodeSettings settings = TestHint.onFailure(
                 environment,
                 () -> NodeOptions.settings(
@@ -115,6 +122,29 @@ public final class ZabAutoConfiguration {
         }
     }
 
+    @Bean
+    @Lazy(false)
+    @Conditional(Mode.Client.class)
+    ManagedClient zabManagedClient(
+            ZabProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
+        warnAboutIgnored(environment);
+        Values values = NodeOptions.values(properties, environment);
+        for (Class<?> type : List.of(Mount.class, StateMachine.class, Transport.class)) {
+            for (String name : beans.getBeanNamesForType(type)) {
+                values.report("The " + type.getSimpleName() + " bean \"" + name + "\" needs a node, but " + Key.SERVERS
+                        + " starts a client. Remove the bean, or run an observer");
+            }
+        }
+        return TestHint.onFailure(environment, () -> new ClientProperties(values).start());
+    }
+
+    private static void warnAboutIgnored(ConfigurableEnvironment environment) {
+        List<String> ignored = IgnoredVariables.in(environment);
+        if (!ignored.isEmpty()) {
+            LOG.warn("Ignoring {}: zab has no such properties. Check the spelling", ignored);
+        }
+    }
+
     /** Passes every failure that concerns a property to {@link PropertyFailureAnalyzer}. */
     private static ManagedNode start(NodeSettings settings) {
         try {
@@ -130,18 +160,20 @@ public final class ZabAutoConfiguration {
 
     @Bean(destroyMethod = "")
     @DependsOn(TemplateConfiguration.BUFFER)
+    @Conditional(Mode.Node.class)
     ZabNode zabNode(ManagedNode managed) {
         return managed.node();
     }
 
     @Bean
     @DependsOn(TemplateConfiguration.BUFFER)
-    Coordination zabCoordination(ManagedNode managed) {
-        return managed.coordination();
+    Coordination zabCoordination(Backend backend) {
+        return backend.coordination();
     }
 
     @Bean
     @ConditionalOnMissingBean
+    @Conditional(Mode.Node.class)
     ClusterAdmin zabClusterAdmin(ManagedNode managed) {
         return managed.node().admin();
     }
@@ -149,8 +181,8 @@ public final class ZabAutoConfiguration {
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     @DependsOn(TemplateConfiguration.BUFFER)
-    Zab zabEmbedded(ManagedNode managed) {
-        return Zab.of(managed.node(), managed.coordination());
+    Zab zabEmbedded(Backend backend) {
+        return Zab.wrap(backend);
     }
 
     @Bean

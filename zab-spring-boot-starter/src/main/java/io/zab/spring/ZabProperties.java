@@ -19,14 +19,18 @@ import org.springframework.util.unit.DataSize;
  * @param id Id of this node in zab.peers. By default a voter finds its entry by host name or address.
  * @param peers All voters of the cluster as id=host:port, including this node unless it is an observer. Required,
  *     except on a standalone node.
+ * @param servers Client ports of the servers, or of their balancer, as host:port. The application then runs a client
+ *     instead of a node.
+ * @param token Token with which the client identifies itself to the servers.
+ * @param tokenFile Path of a file with the token. The client reads it again for each connection.
  * @param observer Whether this node is an observer, which never votes, opens no port and needs no id.
  * @param dynamicMembership Whether the cluster admits observers and voter changes. It does by default.
  * @param followPeers Whether an edit of zab.peers changes the voters, once all listed nodes run with the new list.
  * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required,
  *     except on a standalone node, whose default is "zab-data", and on an observer, which is stateless without it.
  * @param cluster Name of the cluster, which must be the same on every node. The default is "default".
- * @param namespace Prefix that separates this service's names and keys from those of other services. It is no security
- *     boundary, and changing it moves no data.
+ * @param namespace Prefix that separates this service's names and keys from those of other services. Only a
+ *     client's token enforces it, and changing it moves no data.
  * @param application Name of the application that owns this node's jobs. The default is spring.application.name.
  * @param formerApplication Name that the application had before it was renamed, to take over its jobs.
  * @param joinOnly Whether this node never creates a cluster. Set it on every node after the cluster's first start.
@@ -55,6 +59,9 @@ record ZabProperties(
         // Text, because Spring Boot reports an empty number as an unknown property, and an observer may clear its id.
         @Nullable String id,
         @Nullable List<String> peers,
+        @Nullable List<String> servers,
+        @Nullable String token,
+        @Nullable String tokenFile,
         @DefaultValue("false") boolean observer,
         @Nullable Boolean dynamicMembership,
         @DefaultValue("false") boolean followPeers,
@@ -98,7 +105,7 @@ record ZabProperties(
      * @param sharedKey Path of the key file that all nodes share.
      * @param cert Path of this node's certificate chain (PEM). Set it together with zab.tls.key and zab.tls.ca.
      * @param key Path of the certificate's private key.
-     * @param ca Path of the trusted authorities' certificates.
+     * @param ca Path of the trusted authorities' certificates. A client without it trusts those of the JVM.
      * @param allowPlaintext Whether to accept plaintext links too, while a running cluster migrates to TLS.
      */
     record Tls(
@@ -185,7 +192,8 @@ record ZabProperties(
     /**
      * The options of the recipes.
      *
-     * @param lease How long this node's holds stay valid without a quorum. The default is three follower timeouts.
+     * @param lease How long this node's holds stay valid without a quorum. The default is three follower timeouts,
+     *     or 6s in a client.
      * @param releaseOnDisconnect Whether the leader frees this node's holds as soon as its port refuses connections.
      *     Enable it only if your resources check fencing tokens.
      */

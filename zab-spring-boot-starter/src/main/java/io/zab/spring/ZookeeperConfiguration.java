@@ -22,7 +22,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Serves ZooKeeper's client protocol. Activating the mount is permanent, so the jar alone does not enable it. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(name = "io.zab.zookeeper.ZkServer")
-@Conditional(ZookeeperConfiguration.Enabled.class)
+@Conditional({Mode.Node.class, ZookeeperConfiguration.Enabled.class})
 final class ZookeeperConfiguration {
     /** Accepts the same spellings as the bound properties, unlike {@code @ConditionalOnProperty}. */
     static final class Enabled implements Condition {

@@ -187,23 +187,14 @@ class DocumentedSettingsTest {
 
     @Test
     void statelessServiceOfTheManifestGetsValidSettings() {
-        Object shared = new Yaml()
-                .loadAll(page("../deploy/kubernetes/servers.yaml"))
-                .iterator()
-                .next();
         Object service = new Yaml().load(page("../deploy/kubernetes/service.yaml"));
         StandardEnvironment environment = environment(at(service, "spec.template.spec.containers.0"), 0);
-        ((Map<?, ?>) at(shared, "data"))
-                .forEach((name, value) -> environment.getSystemEnvironment().put((String) name, value));
         ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
 
-        assertThat(NodeOptions.settings(NodeOptions.values(properties), null, null)
-                        .isStandalone())
-                .isFalse();
+        assertThat(Mode.isClient(environment)).isTrue();
         assertThat(IgnoredVariables.in(environment)).isEmpty();
-        assertThat(properties.observer()).isTrue();
-        assertThat(properties.dataDir()).isNull();
-        assertThat(properties.tls().sharedKey()).isEqualTo("/keys/zab.key");
+        assertThat(properties.tokenFile()).isEqualTo("/zab/billing.token");
+        assertThat(properties.tls().ca()).isEqualTo("/zab/api.pem");
     }
 
     private static StandardEnvironment environment(Object container, int ordinal) {

@@ -3,6 +3,8 @@ package io.zab.benchmarks.cluster;
 import io.zab.Codec;
 import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.load.Waits;
+import io.zab.embedded.Zab;
+import io.zab.embedded.internal.client.ClientPort;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.queue.Delivery;
@@ -16,11 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Three zab nodes. The recipes are called inside each node, so there is no client hop. */
+/** Three zab nodes. The recipes are called inside each node, unless it has a client. */
 public final class ZabCluster implements Cluster {
     private static final String QUEUE = "queue";
 
     private final List<ZabMember> members = new ArrayList<>();
+    private final List<ClientPort> ports = new ArrayList<>();
+    private final List<Zab> clients = new ArrayList<>();
     private final String peers;
     private volatile boolean closed;
 
@@ -36,6 +40,23 @@ public final class ZabCluster implements Cluster {
     /** Like {@link #start}, with voters that admit observers. */
     public static ZabCluster startForReplicas(Path directory) throws Exception {
         return startWith(directory, ZabNodeBuilder::dynamicMembership);
+    }
+
+    /** Like {@link #start}, and calls the recipes through one client of each node. */
+    public static ZabCluster startWithClients(Path directory) throws Exception {
+        ZabCluster cluster = start(directory);
+        try {
+            for (int node = 0; node < NODES; node++) {
+                cluster.ports.add(ClientAccess.open(cluster.members.get(node), null));
+                cluster.clients.add(
+                        ClientAccess.connect(cluster.ports.get(node).address().getPort(), "service", ""));
+                Waits.get(cluster.recipes(node).lock("ready").acquire()).close();
+            }
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
     }
 
     private static ZabCluster startWith(Path directory, UnaryOperator<ZabNodeBuilder> setup) throws Exception {
@@ -70,12 +91,14 @@ public final class ZabCluster implements Cluster {
 
     /** Returns the recipes of a node. */
     public Coordination recipes(int node) {
-        return members.get(node).recipes();
+        return clients.isEmpty()
+                ? members.get(node).recipes()
+                : clients.get(node).coordination();
     }
 
     @Override
     public Mutex mutex(int node, String name) {
-        return members.get(node).mutex(name);
+        return ZabMember.mutex(recipes(node), name);
     }
 
     @Override
@@ -142,6 +165,8 @@ public final class ZabCluster implements Cluster {
     @Override
     public void close() {
         closed = true;
+        clients.forEach(Zab::close);
+        ports.forEach(ClientPort::close);
         members.forEach(ZabMember::close);
     }
 }

@@ -122,6 +122,10 @@ public final class ZabMember implements AutoCloseable {
 
     /** Returns a new handle of a lock. */
     public Cluster.Mutex mutex(String name) {
+        return mutex(recipes, name);
+    }
+
+    static Cluster.Mutex mutex(Coordination recipes, String name) {
         FencedLock lock = recipes.lock(name);
         return new Cluster.Mutex() {
             private @Nullable Hold hold;

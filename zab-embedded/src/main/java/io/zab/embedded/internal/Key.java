@@ -47,6 +47,10 @@ public enum Key {
     SNAPSHOT_TRANSACTIONS("snapshot-every.transactions", "snapshotEvery: transactions", ""),
     SNAPSHOT_LOG_SIZE("snapshot-every.log-size", "snapshotEvery: logBytes", ""),
 
+    SERVERS("servers", "", "", ZAB, SPRING),
+    TOKEN("token", "", "", ZAB, SPRING),
+    TOKEN_FILE("token-file", "", "", ZAB, SPRING),
+
     BACKUP_DIR("backup.dir", "", "--backup-dir"),
     BACKUP_INTERVAL("backup.interval", "", "--backup-interval"),
     BACKUP_KEEP("backup.keep", "", "--backup-keep"),
@@ -78,6 +82,12 @@ public enum Key {
     HTTP_KEY("http.key", "", "--http-key", NODE, ZOOKEEPER),
     HTTP_TOKENS("http.tokens", "", "--http-tokens", NODE, ZOOKEEPER),
     HTTP_ALLOW_PLAINTEXT_TOKENS("http.allow-plaintext-tokens", "", "--allow-plaintext-tokens", NODE, ZOOKEEPER),
+
+    CLIENT_ADDRESS("client.address", "", "--client-port", NODE),
+    CLIENT_CERT("client.cert", "", "--client-cert", NODE),
+    CLIENT_KEY("client.key", "", "--client-key", NODE),
+    CLIENT_TOKENS("client.tokens", "", "--client-tokens", NODE),
+    CLIENT_PLAINTEXT("client.plaintext", "", "--client-plaintext", NODE),
 
     ZK_ENABLED("zookeeper.enabled", "", "", SPRING),
     ZK_BIND_HOST("zookeeper.bind-host", "bind", "", SPRING),

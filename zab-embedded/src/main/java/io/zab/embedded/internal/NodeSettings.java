@@ -44,16 +44,12 @@ public final class NodeSettings {
         this.recipes = recipeOptions(values);
         this.dataDir = values.path(Key.DATA_DIR).orElse(null);
         this.standalone = values.flag(Key.STANDALONE, false);
-        this.startupTimeout = values.duration(Key.STARTUP_TIMEOUT).orElse(Duration.ZERO);
-        if (startupTimeout.isNegative()) {
-            values.report(Key.STARTUP_TIMEOUT + " is " + startupTimeout + ". Use 0s or more");
-        }
-        if (!values.flag(Key.ENABLED, true)) {
-            // Spring's binder accepts "off", "no" and "0" as false, but the auto-configuration's condition does not.
-            values.report(Key.ENABLED
-                    + (values.launcher() == Launcher.SPRING
-                            ? " must be true or false"
-                            : "=false works only in Spring Boot. Remove it, or do not start zab"));
+        this.startupTimeout = readStart(values);
+        for (Key key : List.of(Key.TOKEN, Key.TOKEN_FILE)) {
+            if (values.has(key) && !standalone && !values.has(Key.PEERS)) {
+                throw new PropertyException(key + " is set, but " + Key.SERVERS
+                        + " is missing. List the servers' client ports as host:port");
+            }
         }
         if (standalone) {
             refuseClusterKeys();
@@ -67,6 +63,22 @@ public final class NodeSettings {
             network.read(values);
         }
         values.requireValid();
+    }
+
+    /** Checks the keys that govern the start, and returns its timeout. */
+    static Duration readStart(Values values) {
+        Duration startupTimeout = values.duration(Key.STARTUP_TIMEOUT).orElse(Duration.ZERO);
+        if (startupTimeout.isNegative()) {
+            values.report(Key.STARTUP_TIMEOUT + " is " + startupTimeout + ". Use 0s or more");
+        }
+        if (!values.flag(Key.ENABLED, true)) {
+            // Spring's binder accepts "off", "no" and "0" as false, but the auto-configuration's condition does not.
+            values.report(Key.ENABLED
+                    + (values.launcher() == Launcher.SPRING
+                            ? " must be true or false"
+                            : "=false works only in Spring Boot. Remove it, or do not start zab"));
+        }
+        return startupTimeout;
     }
 
     /** Returns the builder, which has everything but the transport, the state machines and the listener. */
@@ -202,7 +214,10 @@ public final class NodeSettings {
             require(
                     Key.PEERS,
                     "List all voters, such as 1=host1:7400,2=host2:7400,3=host3:7400," + " or set " + Key.STANDALONE
-                            + "=true if this is the only instance");
+                            + "=true if this is the only instance"
+                            + (Key.SERVERS.launchers().contains(values.launcher())
+                                    ? ", or " + Key.SERVERS + " for a client"
+                                    : ""));
             return;
         }
         builder.peers(peers);
@@ -310,7 +325,7 @@ public final class NodeSettings {
         }
     }
 
-    private static CoordinationOptions recipeOptions(Values values) {
+    static CoordinationOptions recipeOptions(Values values) {
         CoordinationOptions options =
                 CoordinationOptions.defaults().releaseOnDisconnect(values.flag(Key.RELEASE_ON_DISCONNECT, false));
         if (values.has(Key.FORMER_APPLICATION) && !values.has(Key.APPLICATION)) {

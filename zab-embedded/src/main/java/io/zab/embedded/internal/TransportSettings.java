@@ -10,7 +10,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies {@code zab.transport.*} and {@code zab.tls.*} to the TCP transport. */
-@SuppressWarnings("exports") // The starter depends on the transport itself.
 public final class TransportSettings {
     /** The alternative ways to give the TLS keys. */
     static final List<Key> KEY_SOURCES = List.of(Key.TLS_SHARED_KEY, Key.TLS_BUNDLE, Key.TLS_CERT);

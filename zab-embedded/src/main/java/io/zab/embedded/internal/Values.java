@@ -74,22 +74,22 @@ public final class Values {
     /** Adds the settings among properties or environment variables. Unless empty, they replace earlier ones. */
     public Values read(Map<String, String> source) {
         Map<Key, String> found = new EnumMap<>(Key.class);
-        SortedMap<Integer, String> peers = new TreeMap<>();
+        Map<Key, SortedMap<Integer, String>> lists = new EnumMap<>(Key.class);
         new TreeMap<>(source).forEach((name, value) -> {
             if (isSetting(name, value)) {
-                add(name, value.strip(), found, peers);
+                add(name, value.strip(), found, lists);
             } else if (isSetting(TypedText.unquote(name), value)) {
                 hiddenNames.add(TypedText.printable(TypedText.unquote(name)));
             } else {
                 inspectForeign(name, value);
             }
         });
-        if (!peers.isEmpty()) {
-            if (peers.lastKey() != peers.size() - 1) {
-                report(Key.PEERS + " has the indices " + peers.keySet() + ". Number the entries from 0, without gaps");
+        lists.forEach((key, entries) -> {
+            if (entries.lastKey() != entries.size() - 1) {
+                report(key + " has the indices " + entries.keySet() + ". Number the entries from 0, without gaps");
             }
-            put(found, Key.PEERS, String.join(",", peers.values()));
-        }
+            put(found, key, String.join(",", entries.values()));
+        });
         found.forEach((key, value) -> {
             if (key.launchers().contains(launcher)) {
                 texts.merge(key, value, (earlier, later) -> later.isEmpty() ? earlier : later);
@@ -123,13 +123,13 @@ public final class Values {
         return true;
     }
 
-    private void add(String name, String value, Map<Key, String> found, Map<Integer, String> peers) {
+    private void add(String name, String value, Map<Key, String> found, Map<Key, SortedMap<Integer, String>> lists) {
         Matcher indexed = INDEXED.matcher(name);
         boolean isElement = indexed.matches();
         Key key = Key.named(isElement ? indexed.group(1) : name);
-        if (isElement && key == Key.PEERS) {
+        if (isElement && (key == Key.PEERS || key == Key.SERVERS)) {
             int index = Integer.parseInt(indexed.group(2) != null ? indexed.group(2) : indexed.group(3));
-            String other = peers.put(index, value);
+            String other = lists.computeIfAbsent(key, any -> new TreeMap<>()).put(index, value);
             requireSame(key + "[" + index + "]", other == null ? value : other, value);
         } else if (key != null && !key.launchers().contains(launcher)) {
             found.put(key, value);
@@ -180,7 +180,8 @@ public final class Values {
 
     private void requireSame(String name, String one, String other) {
         if (!one.equals(other)) {
-            report(name + " is set twice, to \"" + one + "\" and \"" + other + "\". Remove one of the spellings");
+            String shown = name.equals(Key.TOKEN.toString()) ? "" : ", to \"" + one + "\" and \"" + other + "\"";
+            report(name + " is set twice" + shown + ". Remove one of the spellings");
         }
     }
 
@@ -208,7 +209,8 @@ public final class Values {
 
     public Optional<String> textOrEmpty(Key key) {
         // In a peer list, what looks like a comment may be a voter. Its own parser decides.
-        return Optional.ofNullable(texts.get(key)).map(text -> key == Key.PEERS ? text : TypedText.value(text));
+        return Optional.ofNullable(texts.get(key))
+                .map(text -> key == Key.PEERS || key == Key.SERVERS ? text : TypedText.value(text));
     }
 
     public boolean flag(Key key, boolean unset) {

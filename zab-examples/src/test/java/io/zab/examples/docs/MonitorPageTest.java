@@ -9,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeHealth;
 import io.zab.ZabNode;
+import io.zab.embedded.internal.client.ClientPort;
 import io.zab.micrometer.BackupMetrics;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TemplateMetrics;
@@ -20,10 +21,12 @@ import io.zab.recipes.job.Schedule;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.kv.KvLimit;
 import io.zab.server.kv.KvStore;
+import io.zab.server.node.ClientService;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,7 +80,14 @@ class MonitorPageTest {
         new TemplateMetrics(cluster.node(1), () -> 0, () -> 0, () -> 0).bindTo(REGISTRY);
         new KvLimit(new KvStore(), () -> 0).bindTo(REGISTRY, cluster.node(1).status());
         new ZkMetrics(cluster.node(1), ZkServer.builder().build()).bindTo(REGISTRY);
-        try (ApiSecurity api = new ApiSecurity(null, null, null)) {
+        try (ApiSecurity api = new ApiSecurity(null, null, null);
+                ClientPort port = new ClientPort(
+                        cluster.node(1),
+                        cluster.get(1),
+                        new InetSocketAddress("127.0.0.1", 0),
+                        null,
+                        () -> token -> null)) {
+            ClientService.bind(REGISTRY, port, api, cluster.node(1).status());
             api.meters(cluster.node(1).status()).bindTo(REGISTRY);
         }
     }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.NodeStatus;
+import io.zab.embedded.internal.client.ClientPort;
 import io.zab.server.http.Gate;
 import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTPS keys and the tokens of one node's API, each optional. It reloads their files. Thread-safe. */
+/** The HTTPS keys and the tokens of one node's API or client port, each optional. It reloads their files. Thread-safe. */
 public final class ApiSecurity implements Gate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiSecurity.class);
     private static final long RELOAD_MILLIS = 1_000;
@@ -45,8 +46,14 @@ public final class ApiSecurity implements Gate, AutoCloseable {
      * @throws IOException if a file is unusable; the message names the cause and the remedy
      */
     public ApiSecurity(@Nullable Path chain, @Nullable Path key, @Nullable Path tokens) throws IOException {
+        this(chain, key, tokens, "--http-tokens");
+    }
+
+    /** Names the token file by {@code flag} in messages. */
+    public ApiSecurity(@Nullable Path chain, @Nullable Path key, @Nullable Path tokens, String flag)
+            throws IOException {
         this.certificate = chain == null ? null : new HttpsCertificate(chain, Objects.requireNonNull(key, "key"));
-        this.tokenFile = tokens == null ? null : new TokenFile(tokens);
+        this.tokenFile = tokens == null ? null : new TokenFile(tokens, flag);
         this.tokenGate = tokenFile == null ? Gate.OPEN : new TokenGate(tokenFile::tokens);
         if (certificate != null) {
             repeat(certificate::reload);
@@ -64,6 +71,11 @@ public final class ApiSecurity implements Gate, AutoCloseable {
     public @Nullable Supplier<SSLContext> https() {
         HttpsCertificate current = certificate;
         return current == null ? null : () -> current.keys().context();
+    }
+
+    /** Returns the current version of the token file, which must have been given. */
+    public ClientPort.Tokens clientTokens() {
+        return Objects.requireNonNull(tokenFile).tokens();
     }
 
     /** With HTTPS, only the health routes answer plain HTTP, so that probes need no certificate. */
@@ -92,11 +104,13 @@ public final class ApiSecurity implements Gate, AutoCloseable {
         };
     }
 
-    private double expirySeconds() {
+    /** Returns the Unix time at which the certificate expires, or NaN. */
+    public double expirySeconds() {
         return certificate == null ? Double.NaN : certificate.keys().expiry().getEpochSecond();
     }
 
-    private String errors() {
+    /** Returns why the latest files could not be loaded, or an empty string. */
+    public String errors() {
         return Stream.of(certificate == null ? null : certificate.error(), tokenFile == null ? null : tokenFile.error())
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining("; "));

@@ -1,5 +1,6 @@
 package io.zab.server.access;
 
+import io.zab.embedded.internal.client.TokenText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +18,15 @@ final class TokenFile {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
     private final Path path;
+    private final String flag;
     private String applied;
     private @Nullable String seen;
     private volatile Tokens tokens;
     private volatile @Nullable String error;
 
     /** Loads the file, which must have a token and no invalid line. */
-    TokenFile(Path path) throws IOException {
+    TokenFile(Path path, String flag) throws IOException {
+        this.flag = flag;
         this.path = path;
         this.applied = read(path);
         this.tokens = new Tokens(applied);
@@ -46,7 +49,7 @@ final class TokenFile {
         }
     }
 
-    private static String read(Path path) throws IOException {
+    private String read(Path path) throws IOException {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             // Opening a pipe could block forever.
             throw new IOException("the token file " + path + " is a directory, pipe or device. Use a regular file");
@@ -54,7 +57,7 @@ final class TokenFile {
         try {
             return TokenText.read(path);
         } catch (IOException e) {
-            throw new IOException("the file of --http-tokens " + e.getMessage(), e);
+            throw new IOException("the file of " + flag + " " + e.getMessage(), e);
         }
     }
 

@@ -41,7 +41,13 @@ final class TokenGate implements Gate {
         }
         Set<Right> rights = tokens.get().rightsOf(bearer.group(1));
         if (rights.isEmpty()) {
-            return challenge(request, 401, "invalid_token", "The token is not in this node's token file");
+            return challenge(
+                    request,
+                    401,
+                    "invalid_token",
+                    tokens.get().clientRightsOf(bearer.group(1)) != null
+                            ? "A client's token works only at the client port"
+                            : "The token is not in this node's token file");
         }
         if (need == null) {
             return Decision.rejected(unlisted(request, routes));

@@ -69,25 +69,29 @@ final class Addresses {
 
     /** Returns the resolved address of {@code --http}, for a node that serves HTTPS or does not. */
     static InetSocketAddress listen(String value, boolean https) {
+        return listen("--http", value, https);
+    }
+
+    static InetSocketAddress listen(String option, String value, boolean https) {
         List<String> entries = entries(value);
         if (entries.size() != 1) {
-            throw invalid("--http", value, "is not one address; use a port, or host:port");
+            throw invalid(option, value, "is not one address; use a port, or host:port");
         }
         String entry = entries.get(0);
-        String authority = authority("--http", entry);
+        String authority = authority(option, entry);
         if (!https && scheme(entry, "http").equals("https")) {
-            throw invalid("--http", entry, "is an https:// address; add --http-cert and --http-key");
+            throw invalid(option, entry, "is an https:// address; add --http-cert and --http-key");
         }
         int colon = authority.lastIndexOf(':');
         if (colon <= authority.lastIndexOf(']')) {
-            throw invalid("--http", entry, "has no port; use a port from 0 to 65535, or host:port");
+            throw invalid(option, entry, "has no port; use a port from 0 to 65535, or host:port");
         }
-        int port = port("--http", entry, authority.substring(colon + 1), 0);
+        int port = port(option, entry, authority.substring(colon + 1), 0);
         InetSocketAddress address = new InetSocketAddress(authority.substring(0, colon), port);
         if (address.isUnresolved()) {
             throw new CommandFailed(
                     ExitStatus.FAILED,
-                    "--http: \"" + Terminal.escape(authority)
+                    option + ": \"" + Terminal.escape(authority)
                             + "\" has a host that cannot be resolved. Check DNS, or listen at 0.0.0.0");
         }
         return address;

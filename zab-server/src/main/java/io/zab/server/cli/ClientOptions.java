@@ -1,6 +1,6 @@
 package io.zab.server.cli;
 
-import io.zab.server.access.TokenText;
+import io.zab.embedded.internal.client.TokenText;
 import io.zab.server.client.NodeClient;
 import io.zab.server.program.Command;
 import io.zab.transport.netty.keys.HttpsFiles;

@@ -19,6 +19,7 @@ import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvLimit;
 import io.zab.server.kv.KvRoutes;
 import io.zab.server.kv.KvStore;
+import io.zab.server.node.ClientService;
 import io.zab.server.node.NodeRuntime;
 import io.zab.server.node.UnknownPathRoute;
 import io.zab.server.page.NodePage;
@@ -115,6 +116,9 @@ class NodeCommand extends ServingCommand {
     @CommandLine.Mixin
     private final ApiOptions api = new ApiOptions();
 
+    @CommandLine.Mixin
+    final ClientPortOptions clientPort = new ClientPortOptions();
+
     NodeCommand(Terminal terminal) {
         super(terminal);
     }
@@ -142,6 +146,7 @@ class NodeCommand extends ServingCommand {
         Coordination zab = Coordination.create(settings.recipes());
         AtomicInteger id = new AtomicInteger();
         try (ApiSecurity security = api.load(this, address);
+                ClientService clients = ClientPortOptions.load(this, values);
                 OwnershipLog ownership = openOwnershipLog(id::get);
                 NodeRuntime runtime = new NodeRuntime(network.build())) {
             runtime.listen(address, security);
@@ -159,6 +164,9 @@ class NodeCommand extends ServingCommand {
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             runtime.closeLast("the recipe routes", Duration.ofMillis(50), recipes::close);
             Routes routes = new KvRoutes(node, store, limit).or(recipes).or(new UnknownPathRoute());
+            if (clients != null) {
+                clients.open(runtime, node, zab);
+            }
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
                     !settings.isStandalone() && values.flag(Key.DYNAMIC_MEMBERSHIP, true),

@@ -45,6 +45,7 @@ public final class NodeRuntime implements AutoCloseable {
     private @Nullable Api api;
     private @Nullable ZabNode node;
     private @Nullable ScheduledBackups backups;
+    private MeterBinder clientMeters = registry -> {};
 
     /** Takes over the transport. */
     public NodeRuntime(NettyTransport transport) {
@@ -84,6 +85,12 @@ public final class NodeRuntime implements AutoCloseable {
             backups = ScheduledBackups.start(Objects.requireNonNull(node, "start() has not been called"), plan);
             closing.last("the backup schedule", Duration.ofMillis(20), backups::close);
         }
+    }
+
+    /** Call it between {@link #start} and {@link #serve}. The port closes first, so that its clients move at once. */
+    void addClientPort(Runnable close, MeterBinder meters) {
+        closing.first("the client port", Duration.ofMillis(100), close);
+        clientMeters = meters;
     }
 
     /** Adds a part to close after the node and the HTTP server. */
@@ -138,6 +145,7 @@ public final class NodeRuntime implements AutoCloseable {
         ScheduledBackups scheduled = backups;
         return registry -> {
             new TlsMetrics(started, transport).bindTo(registry);
+            clientMeters.bindTo(registry);
             if (scheduled != null) {
                 new BackupMetrics(started, scheduled::age, scheduled::overdue).bindTo(registry);
             }

@@ -115,7 +115,8 @@ export function createViews({read, send, control}) {
       headings: ['Instance', 'Host', 'Version of zab', 'State', 'Holds'],
       cells: row => [
         [element('b', '', name(row.application ?? 'unnamed')),
-          small(`node ${row.node}`, row.namespace ? `, namespace ${row.namespace}` : '')],
+          small(`${row.client ? 'client' : 'node'} ${row.node}`, row.server ? ` of server ${row.server}` : '',
+            row.namespace ? `, namespace ${row.namespace}` : '')],
         name(row.host ?? '–'),
         name(row.version ?? '–'),
         [badge(row.state, row.state === 'connected' ? 'GOOD' : 'WARNING'), row.since ? small('joined ', time(row.since)) : ''],

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.zab.embedded.internal.client.TokenText;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class TokenFileTest {
                 "\u201C$A\u201D:\u00A0read\u200B,write"
             })
     void readsFilesAsPeopleSaveThem(String text) throws IOException {
-        Tokens tokens = new TokenFile(write(text)).tokens();
+        Tokens tokens = new TokenFile(write(text), "--http-tokens").tokens();
 
         assertThat(tokens.size()).isOne();
         assertThat(tokens.rightsOf(A)).containsExactly(Right.READ, Right.WRITE);
@@ -53,14 +54,14 @@ class TokenFileTest {
     void readsUtf16(String charset) throws IOException {
         Path file = Files.writeString(directory.resolve("t"), "\uFEFF" + A + " admin\r\n", Charset.forName(charset));
 
-        assertThat(new TokenFile(file).tokens().rightsOf(A)).containsExactly(Right.ADMIN);
+        assertThat(new TokenFile(file, "--http-tokens").tokens().rightsOf(A)).containsExactly(Right.ADMIN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "# none", "$A", "$A raed", "read $A", "secret read", "$A $B read", "$A read\n$A admin"})
     void refusesToStartWithoutQuotingTheFile(String text) {
         assertThatIOException()
-                .isThrownBy(() -> new TokenFile(write(text)))
+                .isThrownBy(() -> new TokenFile(write(text), "--http-tokens"))
                 .withMessageMatching(".*(line [12]|holds no token).*")
                 .withMessageNotContaining("secret");
     }
@@ -75,14 +76,14 @@ class TokenFileTest {
     @Test
     void tokenGivenAsPathIsNotQuoted() {
         assertThatIOException()
-                .isThrownBy(() -> new TokenFile(directory.resolve(A)))
+                .isThrownBy(() -> new TokenFile(directory.resolve(A), "--http-tokens"))
                 .withMessageContaining("does not exist")
                 .withMessageNotContaining("secret");
     }
 
     @Test
     void invalidLineNeitherKeepsARemovedTokenNorLocksOutOthers() throws IOException {
-        TokenFile file = new TokenFile(write("$A read\n$B admin"));
+        TokenFile file = new TokenFile(write("$A read\n$B admin"), "--http-tokens");
 
         change(file, "$A read\nmistake");
 
@@ -93,7 +94,7 @@ class TokenFileTest {
 
     @Test
     void emptiedFileRevokesEveryTokenUntilItIsFixed() throws IOException {
-        TokenFile file = new TokenFile(write("$A read"));
+        TokenFile file = new TokenFile(write("$A read"), "--http-tokens");
 
         change(file, "");
         assertThat(file.tokens().size()).isZero();
@@ -106,7 +107,7 @@ class TokenFileTest {
 
     @Test
     void halfWrittenOrMissingFileKeepsTheTokens() throws IOException {
-        TokenFile file = new TokenFile(write("$A read"));
+        TokenFile file = new TokenFile(write("$A read"), "--http-tokens");
 
         Path path = write("");
         file.reload();

@@ -38,7 +38,8 @@ class HowToCommandsTest {
             servers.followPage("operate/memory.md");
             servers.expect(1, "zab quota mail none", "");
             servers.expect(1, "zab budget default", "...256.0 MiB...");
-            Properties settings = servers.serviceSettings("develop/share-a-cluster.md");
+            Properties settings = servers.serviceSettings("operate/scale-out.md");
+            settings.putAll(servers.serviceSettings("develop/share-a-cluster.md"));
             settings.setProperty("zab.startup-timeout", "60s");
             settings.setProperty("zab.timeouts.follower", "5s");
             try (Zab zab = Zab.start(settings)) {

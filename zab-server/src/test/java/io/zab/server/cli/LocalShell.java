@@ -30,6 +30,7 @@ final class LocalShell implements AutoCloseable {
             "--http-cert",
             "--http-key",
             "--http-tokens",
+            "--client-tokens",
             "--ca-file",
             "--token-file");
 

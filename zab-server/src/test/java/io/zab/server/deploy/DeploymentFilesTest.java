@@ -9,12 +9,14 @@ import io.zab.server.http.RawClient;
 import io.zab.testkit.transport.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +58,7 @@ class DeploymentFilesTest {
 
     @BeforeEach
     void install() throws Exception {
-        ports = FreePorts.ports(6);
+        ports = FreePorts.ports(9);
         zab = new Installation(directory);
         List<String> createSecrets =
                 List.of(Path.of("../deploy/create-secrets.sh").toAbsolutePath().toString());
@@ -87,8 +89,6 @@ class DeploymentFilesTest {
             }
             environments.add(localize(id, (Map<?, ?>) at(service, "environment")));
         }
-        assertThat(environments.get(SERVICE - 1).get("JAVA_TOOL_OPTIONS"))
-                .contains(find("ENV ZAB_JAVA_OPTS=(.*)", DOCKERFILE));
         List<String> check = list(compose, "services/zab-1/healthcheck/test").stream()
                 .skip(1)
                 .map(word -> addresses(1, word.toString()))
@@ -115,7 +115,7 @@ class DeploymentFilesTest {
                     at(objects.get(id == SERVICE ? "Deployment billing" : "StatefulSet zab"), "spec/template/spec");
             mountVolumes(id, pod, page);
             Map<Object, Object> variables = new HashMap<>();
-            for (Object source : list(pod, "containers/0/envFrom")) {
+            for (Object source : id == SERVICE ? List.of() : list(pod, "containers/0/envFrom")) {
                 variables.putAll((Map<?, ?>) at(objects, "ConfigMap " + at(source, "configMapRef/name") + "/data"));
             }
             for (Object variable : list(pod, "containers/0/env")) {
@@ -159,13 +159,18 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void systemdUnitRunsTheSampleConfigurationAndStopsCleanly() throws Exception {
+    void systemdUnitRunsTheSampleConfigurationWithAClientAndStopsCleanly() throws Exception {
         String unit = Files.readString(zab.home.resolve("share/systemd/zab.service"));
         String sample = Files.readString(zab.home.resolve("conf/zab.properties"));
+        String page = read("../docs/operate/clients.md");
+        String clientPort = find("(?s)```properties\n(zab.client.*?)```", page);
+        assertThat(sample).contains(clientPort.replace("zab.client", "#zab.client"));
+        zab.sh(0, find("(?s)```sh\n(.*?)```", page));
         List<Installation.Run> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            mount(id, "/etc/zab", "secrets/zab.key");
-            String settings = sample.replace("8081", "" + ports.get(2 + id)).replace("=/", "=" + id + "/");
+            mount(id, "/etc/zab", "secrets/zab.key server.* client-tokens");
+            String settings = (sample.replace("8081", "" + ports.get(2 + id)) + addresses(id, clientPort))
+                    .replace("=/", "=" + id + "/");
             StringBuilder hosts = new StringBuilder();
             for (int peer = 1; peer <= 3; peer++) {
                 settings = settings.replace(peer + ":7400", peer + ":" + ports.get(peer - 1));
@@ -179,6 +184,12 @@ class DeploymentFilesTest {
                     Map.of("ZAB_JAVA_OPTS", "-Djdk.net.hosts.file=" + id + "/etc/hosts"), List.of(command.split(" "))));
         }
         awaitReady(servers, "/health/ready");
+        mount(SERVICE, "/etc/billing", "server.pem billing.token");
+        Properties client = new Properties();
+        client.load(new StringReader(find("(?s)```properties\n(zab.servers.*?)```", page)));
+        Installation.Run service = startService(localize(SERVICE, client));
+        service.process().getOutputStream().close();
+        assertThat(service.expect(0)).contains("holds token");
 
         servers.get(0).process().destroy();
 
@@ -213,11 +224,14 @@ class DeploymentFilesTest {
 
     private Installation.Run startService(Map<String, String> environment) throws IOException {
         Path scratch = Files.createDirectories(directory.resolve("scratch"));
+        Path hosts = Files.writeString(
+                directory.resolve("hosts"), "127.0.0.1 localhost zab-1 zab-2 zab-3 zab-clients.zab.svc\n");
         return zab.start(
                 environment,
                 List.of(
                         System.getProperty("java.home") + "/bin/java",
                         "-Djava.io.tmpdir=" + scratch,
+                        "-Djdk.net.hosts.file=" + hosts,
                         "-cp",
                         zab.home + "/lib/zab-server.jar",
                         Service.class.getName()));
@@ -296,8 +310,14 @@ class DeploymentFilesTest {
     }
 
     private String addresses(int id, String text) {
+        String local = text.replace("0.0.0.0", "127.0.0.1").replace("svc:7500", "svc:" + ports.get(6));
+        for (int server = 1; server <= 3; server++) {
+            String port = ":" + ports.get(5 + server);
+            local = local.replace("zab-" + server + ":7500", "zab-" + server + port);
+            local = server == id ? local.replace("127.0.0.1:7500", "127.0.0.1" + port) : local;
+        }
         return Pattern.compile("zab-(\\d)(?:\\.zab-peers)?:7400|8081")
-                .matcher(text.replace("0.0.0.0", "127.0.0.1"))
+                .matcher(local)
                 .replaceAll(match -> match.group(1) == null
                         ? "" + ports.get(2 + id)
                         : "127.0.0.1:" + ports.get(Integer.parseInt(match.group(1)) - 1));

@@ -21,12 +21,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A threaded run whose nodes have mounts, observers and changing voters. It mixes the manual's procedures with the
+ * A threaded run whose nodes have mounts, observers, clients and changing voters. It mixes the manual's procedures with the
  * faults. As in the Kubernetes manifests, only readiness gates a procedure, and a supervisor restarts stopped nodes.
  */
 final class OperatedRun extends ThreadedRun {
     final Deployment deployment;
     final Workload workload = new Workload(order);
+    final Services services = new Services(workload);
 
     private final Map<Integer, Workload.Client> clients = new HashMap<>();
     private final Map<Integer, Transport> transports = new HashMap<>();
@@ -56,6 +57,8 @@ final class OperatedRun extends ThreadedRun {
         Stream.of(Deployment.OBSERVER, Deployment.STATELESS)
                 .filter(id -> random.nextBoolean())
                 .forEach(this::restart);
+        services.deploy(0);
+        services.deploy(1);
     }
 
     @Override
@@ -67,6 +70,7 @@ final class OperatedRun extends ThreadedRun {
             ManagedNode started = deployment.start(id, process, transport, account);
             transports.put(id, transport);
             clients.put(id, workload.join(id, started.coordination(), account));
+            services.openPort(id, started);
             return started.node();
         });
     }
@@ -92,6 +96,7 @@ final class OperatedRun extends ThreadedRun {
             case STALE_LIST -> resizes.startWithStaleList(voter, choices);
             case REPLACE_DISK -> replaceDisk(withDisk);
             case OBSERVER -> replaceObserver(observer, choices);
+            case CLIENT -> services.deploy(operation.node());
             case OUTAGE -> outage(voter, choices);
             case BACK_UP -> restores.backUp(repairs.isWrong(withDisk) ? correctVoterOtherThan(withDisk) : withDisk);
             case RESTORE, SALVAGE -> {
@@ -169,6 +174,7 @@ final class OperatedRun extends ThreadedRun {
     @Override
     void burst(SplittableRandom choices) {
         super.burst(choices);
+        services.clients().forEach(workload::submit);
         for (int id : incarnations.keySet()) {
             workload.submit(clients.get(id));
             workload.track(workload.read(clients.get(id), Workload.DEADLINE));
@@ -204,12 +210,22 @@ final class OperatedRun extends ThreadedRun {
         supervise("EveryMessageIsHandled", workload::hasHandledAll);
         supervise("EveryItemHasAnOwner", workload::ownsAllItems);
         retry("LocksResume", deadline -> workload.lock(clients.get(voter), deadline), granted -> granted);
+        for (Workload.Client client : services.clients()) {
+            retry("ClientsResume", deadline -> workload.lock(client, deadline), granted -> granted);
+        }
         repairs.compare(voter);
+    }
+
+    @Override
+    void cleanUp() {
+        services.close();
+        super.cleanUp();
     }
 
     /** Also closes the transport, because a node's threads can outlive {@code close()} on a stalled machine. */
     @Override
     void stop(int id) {
+        services.closePort(id);
         super.stop(id);
         transports.get(id).close();
     }
@@ -290,6 +306,6 @@ final class OperatedRun extends ThreadedRun {
 
     @Override
     String describeNodes() {
-        return super.describeNodes() + lastAttempt;
+        return super.describeNodes() + services + lastAttempt;
     }
 }

@@ -35,6 +35,7 @@ record Operation(Kind kind, int node, int variant) {
         RESIZE,
         REPLACE_DISK,
         OBSERVER,
+        CLIENT,
         OUTAGE,
         COMPARE,
         REPAIR,

@@ -86,6 +86,7 @@ final class Restores {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        run.supervise("LeasesEnd", run.services::holdNothing);
         deployment.voters.forEach(run::restart);
         if (!deployment.followsPeers) {
             resizes.request(

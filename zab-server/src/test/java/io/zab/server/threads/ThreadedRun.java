@@ -124,10 +124,14 @@ class ThreadedRun {
             // A violation that the check has thrown is already stored, and takes precedence.
             order.check(false, "NeverThrows", "%s at %s", e, List.of(e.getStackTrace()));
         } finally {
-            for (Incarnation incarnation : incarnations.values()) {
-                incarnation.node.close();
-                incarnation.endExecutor();
-            }
+            cleanUp();
+        }
+    }
+
+    void cleanUp() {
+        for (Incarnation incarnation : incarnations.values()) {
+            incarnation.node.close();
+            incarnation.endExecutor();
         }
     }
 

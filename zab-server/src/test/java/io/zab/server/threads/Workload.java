@@ -24,6 +24,7 @@ final class Workload {
     static final Duration DEADLINE = Duration.ofSeconds(2);
     static final List<String> ITEMS = List.of("a", "b", "c");
 
+    /** A service without a node has no account. */
     record Client(int id, Coordination recipes, Mount<Long, Long, Account> account, WorkQueue<Long> queue) {}
 
     private final ApplyOrderCheck order;
@@ -62,7 +63,9 @@ final class Workload {
 
     void submit(Client client) {
         long message = ++messages;
-        track(deposit(client, DEADLINE));
+        if (client.account != null) {
+            track(deposit(client, DEADLINE));
+        }
         track(client.queue.offer(message).thenRun(() -> offered.add(message)));
         track(lock(client, DEADLINE));
     }

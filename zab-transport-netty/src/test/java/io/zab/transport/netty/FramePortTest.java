@@ -79,17 +79,19 @@ class FramePortTest {
     private FramePort port(Supplier<SSLContext> tls) throws IOException {
         FramePort port = new FramePort(new InetSocketAddress(LOOPBACK, 0), tls, PENDING_MAX, (socket, first) -> {
             socket.limitFrames(FRAME_BYTES_MAX);
-            return first[0] != 0
-                    ? null
-                    : new FrameSocket.Listener() {
-                        @Override
-                        public void onFrame(byte[] frame) {
-                            socket.send(frame);
-                        }
+            if (first[0] != 0) {
+                socket.closeAsFull();
+                return null;
+            }
+            return new FrameSocket.Listener() {
+                @Override
+                public void onFrame(byte[] frame) {
+                    socket.send(frame);
+                }
 
-                        @Override
-                        public void onClosed(String reason) {}
-                    };
+                @Override
+                public void onClosed(String reason) {}
+            };
         });
         opened.push(port);
         return port;

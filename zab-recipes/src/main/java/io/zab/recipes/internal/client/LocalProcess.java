@@ -1,11 +1,13 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.recipes.internal.state.FailureText;
+import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** The host and the version of zab that this process reports to operators. Each is empty while it is unknown. */
 public final class LocalProcess {
@@ -13,17 +15,24 @@ public final class LocalProcess {
 
     private static volatile String host = "";
 
+    /** The lookup can wait for a name server for seconds. */
+    private static final Thread LOOKUP = new Thread(() -> host = FailureText.of(lookUpHost()), "host-name-lookup");
+
     static {
-        // The lookup can wait for a name server for seconds.
-        Thread lookup = new Thread(() -> host = FailureText.of(lookUpHost()), "host-name-lookup");
-        lookup.setDaemon(true);
-        lookup.start();
+        LOOKUP.setDaemon(true);
+        LOOKUP.start();
     }
 
     private LocalProcess() {}
 
     public static String host() {
         return host;
+    }
+
+    /** Returns the host, a space and the version. It waits up to a second for the host. */
+    public static String describe() {
+        Waiting.forEnd(LOOKUP, System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+        return host + " " + VERSION;
     }
 
     private static String lookUpHost() {

@@ -4,6 +4,7 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Instances;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Sessions;
@@ -26,6 +27,9 @@ final class InstanceList {
         String application = "";
         long since;
         boolean suspected;
+        /** For a client, its server, or 0 while it has none. */
+        long server;
+
         int held;
         /** The first names that it holds, each with the number of holds, messages or items. */
         final Map<String, Integer> holds = new LinkedHashMap<>();
@@ -40,7 +44,7 @@ final class InstanceList {
         Row row(long peer) {
             String searched = String.join(
                     "\n",
-                    Long.toString(peer),
+                    Sessions.label((int) peer).toString(),
                     application,
                     description.namespace(),
                     description.host(),
@@ -50,19 +54,31 @@ final class InstanceList {
                     Row.sortable(peer),
                     searched,
                     () -> Row.object(
-                            "node", (long) Sessions.label((int) peer).value(),
-                            "application", orNull(application),
-                            "namespace", orNull(description.namespace()),
-                            "host", orNull(description.host()),
-                            "version", orNull(description.version()),
-                            "since", Row.time(since),
-                            "state", suspected ? "suspected" : "connected",
-                            "held", held,
+                            "node",
+                            (long) Sessions.label((int) peer).value(),
+                            "application",
+                            orNull(application),
+                            "namespace",
+                            orNull(description.namespace()),
+                            "host",
+                            orNull(description.host()),
+                            "version",
+                            orNull(description.version()),
+                            "since",
+                            Row.time(since),
+                            "client",
+                            Clients.isClient((int) peer),
+                            "server",
+                            Clients.isClient((int) peer) && server != 0 ? server : null,
+                            "state",
+                            suspected ? "suspected" : "connected",
+                            "held",
+                            held,
                             "holds",
-                                    holds.entrySet().stream()
-                                            .map(hold -> hold.getKey()
-                                                    + (hold.getValue() > 1 ? " (" + hold.getValue() + ")" : ""))
-                                            .toList()));
+                            holds.entrySet().stream()
+                                    .map(hold ->
+                                            hold.getKey() + (hold.getValue() > 1 ? " (" + hold.getValue() + ")" : ""))
+                                    .toList()));
         }
     }
 
@@ -113,6 +129,9 @@ final class InstanceList {
             member.application = member.description.application();
             member.since = row.value().since();
         }
+        byPeer.forEach((peer, member) -> member.server = state.clients().nodeOf(peer.intValue()));
+        // The state remembers a client for a minute after it has gone.
+        byPeer.values().removeIf(member -> member.server == 0 && !member.suspected);
     }
 
     private void add(long session, String what, int count) {

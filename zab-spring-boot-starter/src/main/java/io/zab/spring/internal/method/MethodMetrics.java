@@ -2,25 +2,25 @@ package io.zab.spring.internal.method;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.zab.ZabNode;
 import io.zab.micrometer.ConsumerMetrics;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.queue.QueueConsumer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Publishes the meters of the annotated methods, which start after Spring has bound the registries. */
 public final class MethodMetrics implements MeterBinder, StartObserver, AutoCloseable {
-    private final ZabNode node;
+    private final Function<List<QueueConsumer>, ConsumerMetrics> binders;
     private final List<RecipeMetrics> recipes;
     private final List<MeterRegistry> registries = new ArrayList<>();
     private ConsumerMetrics current;
 
     /** Creates the binder, which has no meters until the consumers start. */
-    public MethodMetrics(ZabNode node, List<RecipeMetrics> recipes) {
+    public MethodMetrics(Function<List<QueueConsumer>, ConsumerMetrics> binders, List<RecipeMetrics> recipes) {
         this.recipes = recipes;
-        this.node = node;
-        this.current = new ConsumerMetrics(node, List.of());
+        this.binders = binders;
+        this.current = binders.apply(List.of());
     }
 
     @Override
@@ -42,7 +42,7 @@ public final class MethodMetrics implements MeterBinder, StartObserver, AutoClos
             }
         }
         current.close();
-        current = new ConsumerMetrics(node, consumers);
+        current = binders.apply(consumers);
         registries.forEach(current::bindTo);
     }
 

@@ -6,7 +6,7 @@ import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.ResultLostException;
-import io.zab.ZabNode;
+import io.zab.embedded.internal.Backend;
 import io.zab.recipes.internal.queue.PreparedOffer;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
@@ -81,11 +81,11 @@ public final class SendBuffer implements AutoCloseable {
     private long warnAt = System.nanoTime();
     private boolean closing;
 
-    public SendBuffer(ZabNode node, long bytesMax, Duration proposeTimeout, Duration shutdownTimeout) {
+    public SendBuffer(Backend backend, long bytesMax, Duration proposeTimeout, Duration shutdownTimeout) {
         this.bytesMax = bytesMax;
         this.timeoutNanos = Checks.nanos(proposeTimeout);
         this.drainNanos = Math.max(timeoutNanos, Checks.nanos(shutdownTimeout));
-        this.availability = new Availability(node, timeoutNanos);
+        this.availability = new Availability(backend, timeoutNanos);
     }
 
     public void start() {

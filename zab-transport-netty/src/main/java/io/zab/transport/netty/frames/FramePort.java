@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -41,11 +42,11 @@ public final class FramePort implements AutoCloseable {
     private static final int PENDING_BYTES_MAX = 32 << 10;
     private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SWEEP_MILLIS = 1_000;
-    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Serves the connections. It is called on the port's event loop. */
     public interface Acceptor {
-        /** Returns the listener for the later frames, or null if it has closed the socket or has no capacity. */
+        /** Returns the listener for the later frames, or null to close the connection. */
         FrameSocket.@Nullable Listener accept(FrameSocket socket, byte[] firstFrame);
 
         /** Is called once a second. */
@@ -53,6 +54,8 @@ public final class FramePort implements AutoCloseable {
     }
 
     private final EventLoops loops = new EventLoops(1, true);
+    private final EventLoop loop = loops.retain();
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private final @Nullable Supplier<SSLContext> tls;
     private final Acceptor acceptor;
     private final int pendingMax;
@@ -82,7 +85,6 @@ public final class FramePort implements AutoCloseable {
         this.tls = tls;
         this.pendingMax = pendingMax;
         this.acceptor = acceptor;
-        EventLoop loop = loops.retain();
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(loops.serverChannel())
@@ -90,6 +92,7 @@ public final class FramePort implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         add(new Pending(channel));
+                        track(channel);
                     }
                 })
                 .bind(bind)
@@ -99,7 +102,14 @@ public final class FramePort implements AutoCloseable {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         address = (InetSocketAddress) bound.channel().localAddress();
-        loop.execute(() -> sweep(loop));
+        track(bound.channel());
+        loop.execute(this::sweep);
+    }
+
+    /** A loop that is shut down while it runs a task leaves its channels open. */
+    private void track(Channel channel) {
+        channels.add(channel);
+        var unused = channel.closeFuture().addListener(done -> channels.remove(channel));
     }
 
     /** Returns the address with its actual port. */
@@ -118,8 +128,8 @@ public final class FramePort implements AutoCloseable {
         pendingCount++;
     }
 
-    private void sweep(EventLoop loop) {
-        var unused = loop.schedule(() -> sweep(loop), SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    private void sweep() {
+        var unused = loop.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         long now = System.nanoTime();
         for (Pending connection : pending.values().stream().flatMap(Set::stream).toList()) {
             if (now - connection.since > PENDING_NANOS) {
@@ -133,6 +143,7 @@ public final class FramePort implements AutoCloseable {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
+            loop.execute(() -> channels.forEach(FrameSocket::closeAtOnce));
             loops.release(System.nanoTime() + CLOSE_NANOS);
             handshakes.shutdown();
         }
@@ -208,9 +219,6 @@ public final class FramePort implements AutoCloseable {
         public void onFrame(byte[] frame) {
             FrameSocket.Listener accepted = acceptor.accept(socket, frame);
             if (accepted == null) {
-                if (socket.isOpen()) {
-                    write(Greeting.FULL);
-                }
                 drop();
             } else {
                 forget();

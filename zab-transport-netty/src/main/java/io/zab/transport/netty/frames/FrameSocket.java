@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class FrameSocket {
     private static final Logger LOG = LoggerFactory.getLogger(FrameSocket.class);
     private static final int WRITE_BYTES = 16_000;
-    private static final long LINGER_MILLIS = 1_000;
 
     /** Receives a connection's events on its event loop. An exception closes the connection. */
     public interface Listener {
@@ -127,9 +126,15 @@ public final class FrameSocket {
                 flush();
                 outbox.clear();
                 incoming = null;
-                var unused = channel.close();
+                closeAtOnce(channel);
             });
         }
+    }
+
+    /** Closes a connection in the call that delivers its first frame, and tells the client that the server is full. */
+    public void closeAsFull() {
+        var unused = channel.writeAndFlush(Greeting.of(Greeting.FULL));
+        close("the server is full");
     }
 
     private void execute(Runnable task) {
@@ -215,14 +220,19 @@ public final class FrameSocket {
             closing = String.valueOf(cause);
         }
         outbox.clear();
-        var unused = channel.close();
+        closeAtOnce(channel);
     }
 
-    /** Limits the handler's protocols and its wait in close. The owner of the connection has the handshake's timeout. */
+    /** Bypasses the TLS handler, which would wait for a peer that does not read. A cut frame is never delivered. */
+    static void closeAtOnce(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var unused = first == null ? channel.close() : first.close();
+    }
+
+    /** Limits the handler's protocols. The owner of the connection has the handshake's timeout. */
     static SslHandler configured(SslHandler tls) {
         tls.engine().setEnabledProtocols(new String[] {"TLSv1.3"});
         tls.setHandshakeTimeoutMillis(0);
-        tls.setCloseNotifyFlushTimeoutMillis(LINGER_MILLIS);
         return tls;
     }
 

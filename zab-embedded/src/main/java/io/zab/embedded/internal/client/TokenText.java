@@ -1,4 +1,4 @@
-package io.zab.server.access;
+package io.zab.embedded.internal.client;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /** Reads the files that hold tokens, in the forms in which editors and shells save them. */
 public final class TokenText {
-    static final String SYNTAX = "16 to 1024 letters, digits or characters of -._~+/=";
+    public static final String SYNTAX = "16 to 1024 letters, digits or characters of -._~+/=";
 
     private static final int BYTES_MAX = 4 << 20;
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=-]{16,1024}");
@@ -23,7 +23,7 @@ public final class TokenText {
     private static final Pattern COMMENT = Pattern.compile("^[\\p{IsWhite_Space}\"']*(;|//).*|#.*", Pattern.DOTALL);
     private static final Pattern SEPARATORS = Pattern.compile("[,;:|\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
     private static final Pattern RIGHT_AND_SEMICOLON =
-            Pattern.compile("(?i)\\b(read|write|admin|administer)[^\\w\\r\\n;]*+;");
+            Pattern.compile("(?i)\\b(read|write|admin|administer|(?:ns|app)=[\\w.*-]+)[^\\w\\r\\n;]*+;");
 
     private TokenText() {}
 
@@ -56,7 +56,7 @@ public final class TokenText {
     }
 
     /** Returns the words of each line. A blank line or a comment has none. */
-    static List<List<String>> lines(String text) {
+    public static List<List<String>> lines(String text) {
         return INVISIBLE
                 .matcher(text)
                 .replaceAll("")
@@ -69,7 +69,7 @@ public final class TokenText {
     }
 
     /** Returns the numbers of the lines that have a semicolon between rights. It may be meant to start a comment. */
-    static List<Integer> linesWithRightAfterSemicolon(String text) {
+    public static List<Integer> linesWithRightAfterSemicolon(String text) {
         List<List<String>> whole = lines(text);
         // A semicolon directly after the token is a spreadsheet's separator.
         List<List<String>> cut = lines(RIGHT_AND_SEMICOLON.matcher(text).replaceAll("$1#"));
@@ -80,7 +80,7 @@ public final class TokenText {
                 .toList();
     }
 
-    static boolean isToken(String word) {
+    public static boolean isToken(String word) {
         return TOKEN.matcher(word).matches();
     }
 

@@ -1,0 +1,177 @@
+package io.zab.benchmarks.clients;
+
+import io.zab.Codec;
+import io.zab.benchmarks.cluster.ClientAccess;
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.ChildJvm;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.MarkdownTable;
+import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
+import io.zab.embedded.Zab;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code clients} command. */
+@Command(
+        name = "clients",
+        description = "Measures clients of three servers behind one TCP balancer. Fails if a hold is lost.",
+        showDefaultValues = true,
+        sortOptions = false)
+public final class ClientsCommand implements Callable<Integer> {
+    /** Longer than a lease and the cluster's grace after it, so that every lost hold shows. */
+    private static final long FAULT_MILLIS = 10_000;
+
+    private static final int MESSAGE_BYTES = 50_000;
+
+    private enum Row {
+        FAILOVER,
+        IDLE,
+        NEIGHBOUR
+    }
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Rows to measure.")
+    private List<Row> rows = List.of(Row.values());
+
+    @Option(names = "--clients", description = "Clients in the rows failover and idle.")
+    private int clients = 1_000;
+
+    @Option(names = "--tls", description = "Encrypt the clients' connections.")
+    private boolean tls;
+
+    @Option(names = "--warmup", description = "Seconds between the clients' start and a measurement or fault.")
+    private double warmup = 10;
+
+    @Option(names = "--seconds", description = "Measured seconds in the rows idle and neighbour.")
+    private double seconds = 10;
+
+    @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
+    private Path directory = Path.of("target", "benchmark-data");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean help;
+
+    private final MarkdownTable table = new MarkdownTable(2, "Case | Result");
+
+    @Override
+    public Integer call() {
+        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        Options.rejectThoseOfParent(commandLine);
+        Options.positive(commandLine, "--clients", clients);
+        Timing timing = new Timing(
+                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        DataDirectory data = new DataDirectory(commandLine, directory);
+        Runner runner = new Runner(commandLine.getErr());
+        for (Row row : rows) {
+            runner.log(row.name(), "starting");
+            runner.attempt(
+                    row.name(),
+                    () -> data.inSubdirectory(root -> {
+                        try (Servers servers = new Servers(root, tls);
+                                Balancer balancer = servers.newBalancer();
+                                Holders holders = new Holders(servers, balancer, row == Row.NEIGHBOUR ? 32 : 1_024)) {
+                            switch (row) {
+                                case FAILOVER -> failover(servers, balancer, holders, timing);
+                                case IDLE -> idle(servers, holders, timing);
+                                case NEIGHBOUR -> neighbour(servers, balancer, holders, timing);
+                            }
+                            return true;
+                        }
+                    }));
+        }
+        commandLine.getOut().printf("%s; %s%n%s", data.describeMachine(), tls ? "TLS" : "plaintext", table);
+        return runner.status();
+    }
+
+    private void failover(Servers servers, Balancer balancer, Holders holders, Timing timing) throws Exception {
+        holders.add(clients);
+        for (boolean freeze : List.of(true, false)) {
+            Thread.sleep(timing.warmUp().toMillis());
+            holders.requireAllHolds();
+            long connections = balancer.connections();
+            ChildJvm leader = servers.leader();
+            if (freeze) {
+                leader.pause();
+            } else {
+                leader.kill();
+            }
+            Thread.sleep(FAULT_MILLIS);
+            holders.requireAllHolds();
+            table.add(String.format(
+                    Locale.ROOT,
+                    "The leader is %s under %,d clients | No hold is lost; %,d new connections",
+                    freeze ? "frozen" : "killed",
+                    clients,
+                    balancer.connections() - connections));
+            if (freeze) {
+                leader.resume();
+            }
+        }
+    }
+
+    private void idle(Servers servers, Holders holders, Timing timing) throws Exception {
+        int running = 0;
+        for (int count : List.of(clients / 10, clients)) {
+            holders.add(count - running);
+            running = count;
+            Thread.sleep(timing.warmUp().toMillis());
+            long zxid = servers.appliedZxid();
+            long cpu = servers.cpuNanos();
+            Thread.sleep(timing.measured().toMillis());
+            double share =
+                    (double) (servers.cpuNanos() - cpu) / timing.measured().toNanos();
+            table.add(String.format(
+                    Locale.ROOT,
+                    "%,d idle clients | %d log writes; %.1f%% of a core per server",
+                    count,
+                    servers.appliedZxid() - zxid,
+                    100 * share));
+            holders.requireAllHolds();
+        }
+    }
+
+    private void neighbour(Servers servers, Balancer balancer, Holders holder, Timing timing) throws Exception {
+        holder.add(1);
+        byte[] value = new byte[MESSAGE_BYTES];
+        try (Balancer own = servers.newBalancer();
+                Zab neighbour = ClientAccess.connect(own.port(), "neighbour", servers.certificate())) {
+            for (int i = 0; i < 200_000_000 / MESSAGE_BYTES; i++) {
+                Waits.get(neighbour.queue("backlog-" + i % 4, Codec.bytes()).offer(value));
+            }
+            long received = balancer.bytesToClients();
+            long began = System.nanoTime();
+            long sent = 0;
+            while (System.nanoTime() - began < timing.measured().toNanos()) {
+                Waits.get(neighbour.config().put("busy", value));
+                sent += MESSAGE_BYTES;
+                TimeUnit.NANOSECONDS.sleep(began + TimeUnit.SECONDS.toNanos(sent) / 5_000_000 - System.nanoTime());
+            }
+            double nanos = System.nanoTime() - began;
+            received = balancer.bytesToClients() - received;
+            holder.requireAllHolds();
+            table.add(String.format(
+                    Locale.ROOT,
+                    "One lock in a heap of 32 MiB, beside a neighbour's 200 MB and %.1f MB/s | Receives %.0f bytes per second",
+                    1e3 * sent / nanos,
+                    1e9 * received / nanos));
+        }
+    }
+}

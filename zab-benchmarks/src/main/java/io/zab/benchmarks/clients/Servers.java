@@ -1,0 +1,124 @@
+package io.zab.benchmarks.clients;
+
+import io.zab.benchmarks.cluster.ClientAccess;
+import io.zab.benchmarks.cluster.ZabMember;
+import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.ChildJvm;
+import io.zab.recipes.CoordinationOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/** Three servers, each in its own JVM. */
+public final class Servers implements AutoCloseable {
+    private static final String PASSWORD = "benchmark";
+
+    private final List<ChildJvm> jvms = new ArrayList<>();
+    private final List<Integer> ports = new ArrayList<>();
+    private final String certificate;
+
+    Servers(Path directory, boolean tls) throws Exception {
+        certificate = tls ? createKeys(directory).toString() : "";
+        String peers = ZabMember.freePeers();
+        try {
+            for (String id : List.of("1", "2", "3")) {
+                jvms.add(new ChildJvm(List.of("-Xmx1g"), Servers.class, List.of(id, peers, directory.toString())));
+            }
+            for (ChildJvm jvm : jvms) {
+                ports.add(Integer.valueOf(jvm.receive(Waits.LIMIT)));
+            }
+        } catch (Exception e) {
+            close();
+            throw e;
+        }
+    }
+
+    private static Path createKeys(Path directory) throws Exception {
+        String flags =
+                "-genkeypair -keystore keys.p12 -alias key -keyalg EC -groupname secp256r1 -dname CN=server -ext san=ip:127.0.0.1 -storepass "
+                        + PASSWORD;
+        ProcessBuilder keytool = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        keytool.command().addAll(List.of(flags.split(" ", -1)));
+        Waits.get(keytool.directory(directory.toFile()).start().onExit());
+        return Files.write(
+                directory.resolve("server.der"),
+                keys(directory).getCertificate("key").getEncoded());
+    }
+
+    private static KeyStore keys(Path directory) throws Exception {
+        return KeyStore.getInstance(directory.resolve("keys.p12").toFile(), PASSWORD.toCharArray());
+    }
+
+    Balancer newBalancer() throws IOException {
+        return new Balancer(ports);
+    }
+
+    /** Returns the file that clients trust, or an empty string without TLS. */
+    String certificate() {
+        return certificate;
+    }
+
+    ChildJvm leader() throws Exception {
+        return Waits.untilPresent("a server leads", () -> {
+            for (ChildJvm jvm : jvms) {
+                if (ask(jvm, "leads").equals("true")) {
+                    return Optional.of(jvm);
+                }
+            }
+            return Optional.empty();
+        });
+    }
+
+    long appliedZxid() throws Exception {
+        return Long.parseLong(ask(leader(), "zxid"));
+    }
+
+    /** Returns the mean CPU time of the servers' JVMs so far. */
+    long cpuNanos() {
+        return jvms.stream()
+                        .mapToLong(jvm -> ProcessHandle.of(jvm.pid())
+                                .flatMap(process -> process.info().totalCpuDuration())
+                                .orElseThrow()
+                                .toNanos())
+                        .sum()
+                / jvms.size();
+    }
+
+    static String ask(ChildJvm jvm, String request) throws Exception {
+        jvm.send(request);
+        return jvm.receive(Waits.LIMIT);
+    }
+
+    @Override
+    public void close() {
+        jvms.forEach(ChildJvm::close);
+    }
+
+    /** Runs one server. It takes its id, the peers and the directory, and replies with its client port. */
+    public static void main(String[] arguments) throws Exception {
+        Path directory = Path.of(arguments[2]);
+        ZabMember member =
+                new ZabMember(Integer.parseInt(arguments[0]), arguments[1], directory, CoordinationOptions.defaults());
+        ChildJvm.listenToParent(request -> ChildJvm.reply(
+                request.equals("leads")
+                        ? String.valueOf(member.isLeader())
+                        : String.valueOf(member.node().status().appliedZxid().value())));
+        SSLContext tls = null;
+        if (Files.exists(directory.resolve("keys.p12"))) {
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(keys(directory), PASSWORD.toCharArray());
+            tls = SSLContext.getInstance("TLS");
+            tls.init(keys.getKeyManagers(), null, null);
+        }
+        member.node().awaitMountsActive(Waits.LIMIT);
+        ChildJvm.reply(String.valueOf(ClientAccess.open(member, tls).address().getPort()));
+        Thread.currentThread().join();
+    }
+}

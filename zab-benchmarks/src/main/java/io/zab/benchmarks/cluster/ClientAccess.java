@@ -1,0 +1,42 @@
+package io.zab.benchmarks.cluster;
+
+import io.zab.embedded.Zab;
+import io.zab.embedded.internal.client.ClientPort;
+import io.zab.recipes.internal.remote.Rights;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Properties;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Opens client ports, and starts their clients. Each token permits the namespace that it ends with. */
+public final class ClientAccess {
+    private static final String TOKEN_PREFIX = "benchmark-token-";
+
+    private ClientAccess() {}
+
+    /** Opens a node's port on the loopback interface. */
+    public static ClientPort open(ZabMember member, @Nullable SSLContext tls) throws IOException {
+        ClientPort.Tokens tokens = token ->
+                new Rights(token, List.of(token.replace(TOKEN_PREFIX, "")), List.of(), Rights.DEFAULT_CONNECTIONS_MAX);
+        return new ClientPort(
+                member.node(),
+                member.recipes(),
+                new InetSocketAddress(Loopback.HOST, 0),
+                tls == null ? null : () -> tls,
+                () -> tokens);
+    }
+
+    /** Starts a client with the default settings. An empty {@code certificate} selects plaintext. */
+    public static Zab connect(int port, String namespace, String certificate) {
+        Properties settings = new Properties();
+        settings.setProperty("zab.servers", Loopback.HOST + ":" + port);
+        settings.setProperty("zab.token", TOKEN_PREFIX + namespace);
+        settings.setProperty("zab.namespace", namespace);
+        settings.setProperty("zab.tls.enabled", String.valueOf(!certificate.isEmpty()));
+        settings.setProperty("zab.tls.ca", certificate);
+        settings.setProperty("zab.shutdown-hook", "off");
+        return Zab.start(settings);
+    }
+}

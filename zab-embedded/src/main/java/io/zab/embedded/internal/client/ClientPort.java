@@ -1,0 +1,135 @@
+package io.zab.embedded.internal.client;
+
+import io.zab.ZabNode;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.remote.Gateway;
+import io.zab.recipes.internal.remote.Link;
+import io.zab.recipes.internal.remote.Rights;
+import io.zab.transport.netty.frames.FramePort;
+import io.zab.transport.netty.frames.FrameSocket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves a node's recipes to clients. Its limits follow the heap. Thread-safe. */
+public final class ClientPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
+    private static final long HEAP = Runtime.getRuntime().maxMemory();
+    private static final int CONNECTIONS_MAX = (int) Math.min(20_000, HEAP / (128 << 10));
+    private static final int PENDING_MAX = Math.min(4_096, CONNECTIONS_MAX / 2);
+
+    /** One version of the tokens. */
+    public interface Tokens {
+        /** Returns null unless the token is a client's. */
+        @Nullable
+        Rights clientRightsOf(String token);
+    }
+
+    private final Supplier<? extends Tokens> tokens;
+    private final Gateway gateway;
+    private final FramePort port;
+    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong shed = new AtomicLong();
+    private final Shares<FrameSocket> shares =
+            new Shares<>(CONNECTIONS_MAX, HEAP / 6, FrameSocket::bufferedBytes, socket -> {
+                shed.incrementAndGet();
+                socket.close("its token uses the largest share of a full server");
+            });
+
+    /**
+     * Opens the port of a node that has started.
+     *
+     * @param tls gives the keys for each new connection; null for plaintext
+     * @param tokens returns another object when the tokens have changed
+     */
+    public ClientPort(
+            ZabNode node,
+            Coordination recipes,
+            InetSocketAddress address,
+            @Nullable Supplier<SSLContext> tls,
+            Supplier<? extends Tokens> tokens)
+            throws IOException {
+        this.tokens = tokens;
+        this.gateway = new Gateway(
+                Engine.of(recipes),
+                () -> String.valueOf(node.admin().clusterId()),
+                token -> tokens.get().clientRightsOf(token));
+        this.port = new FramePort(address, tls, PENDING_MAX, new Acceptor());
+    }
+
+    /** Returns the address with its actual port. */
+    public InetSocketAddress address() {
+        return port.address();
+    }
+
+    /** Returns the number of authenticated connections. */
+    public int connections() {
+        return shares.connections();
+    }
+
+    public int connectionsMax() {
+        return CONNECTIONS_MAX;
+    }
+
+    /** Returns how many connections have been refused for their token or settings, or closed for lack of capacity. */
+    public long refused() {
+        return refused.get() + shed.get();
+    }
+
+    /** Closes all connections, so that the clients move to other servers. Call it before the node closes. Idempotent. */
+    @Override
+    public void close() {
+        try {
+            gateway.close();
+        } finally {
+            port.close();
+        }
+    }
+
+    private final class Acceptor implements FramePort.Acceptor {
+        private Tokens checked = tokens.get();
+        private long logged;
+
+        @Override
+        public FrameSocket.@Nullable Listener accept(FrameSocket socket, byte[] hello) {
+            Gateway.Accepted accepted = gateway.accept(new SocketLink(socket.remoteAddress(), socket));
+            accepted.onFrame(hello);
+            Rights rights = accepted.rights();
+            if (rights == null) {
+                refused.incrementAndGet();
+                socket.close("it was refused");
+            } else if (shares.add(rights.name(), socket)) {
+                socket.limitFrames(Link.FRAME_BYTES_MAX);
+                socket.watchBuffers(shares::onGrowth);
+                return SocketLink.listener(accepted, () -> shares.remove(rights.name(), socket));
+            } else {
+                shed.incrementAndGet();
+                socket.closeAsFull();
+            }
+            accepted.onClosed("it was refused");
+            return null;
+        }
+
+        @Override
+        public void sweep() {
+            if (!checked.equals(tokens.get())) {
+                checked = tokens.get();
+                gateway.recheckTokens();
+            }
+            if (shed.get() > 2 * logged) {
+                logged = shed.get();
+                LOG.warn(
+                        "The client port has closed {} connections at its limits of {} connections and {} MiB of buffers. Give the server more heap",
+                        logged,
+                        CONNECTIONS_MAX,
+                        HEAP / 6 >> 20);
+            }
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.zab.embedded.internal.client;
+
+import io.zab.NodeHealth;
+import io.zab.NodeHealth.Check;
+import io.zab.embedded.internal.Backend;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.RemoteRecipes;
+import io.zab.recipes.internal.client.LocalProcess;
+import io.zab.recipes.internal.console.Conflicts;
+import io.zab.recipes.internal.remote.ClientHealth;
+import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.remote.Link;
+import io.zab.transport.netty.frames.Dialer;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** A running client: its recipes and its sockets. Thread-safe. */
+public final class ManagedClient implements Backend {
+    /**
+     * What a client starts from.
+     *
+     * @param tls null for plaintext
+     * @param cluster the name for the tags of meters
+     */
+    public record Options(
+            List<InetSocketAddress> servers,
+            Supplier<String> token,
+            @Nullable Supplier<SSLContext> tls,
+            String cluster,
+            CoordinationOptions recipes,
+            Duration proposeTimeout,
+            boolean waitForRoom) {}
+
+    private final String cluster;
+    private final Dialer dialer;
+    private final RemoteRecipes recipes;
+    private final Coordination coordination;
+
+    /** Starts the client, without waiting for a server. */
+    public ManagedClient(Options options) {
+        cluster = options.cluster;
+        recipes = new RemoteRecipes(
+                options.recipes,
+                this::dial,
+                new ClientSettings(
+                        options.token,
+                        UUID.randomUUID(),
+                        new SecureRandom().nextLong(),
+                        options.recipes.lease().orElse(ClientSettings.DEFAULT_LEASE),
+                        options.proposeTimeout,
+                        options.waitForRoom,
+                        LocalProcess.describe()));
+        coordination = Coordination.wrap(recipes);
+        dialer = new Dialer(options.servers, options.tls);
+        try {
+            recipes.start();
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Link dial(Link.Listener listener) {
+        Dialer.Dialed dialed = dialer.dial(Link.FRAME_BYTES_MAX, SocketLink.listener(listener, () -> {}));
+        return new SocketLink(dialed.address(), dialed.socket());
+    }
+
+    public String cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Coordination coordination() {
+        return coordination;
+    }
+
+    @Override
+    public NodeHealth health() {
+        ClientHealth connection = recipes.health();
+        String fatal = hasStopped() || !connection.wrongCluster() ? recipes.stopReason() : connection.problem();
+        Check ready = Optional.ofNullable(fatal != null ? fatal : connection.problem())
+                .or(() -> Conflicts.find(coordination))
+                .map(Check::failed)
+                .orElseGet(() -> Check.passed("the client uses the server " + connection.server()));
+        return new NodeHealth(
+                fatal == null ? Check.passed("the client is running") : Check.failed(fatal),
+                ready,
+                Check.passed("no quorum depends on a client"));
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return hasStopped() ? recipes.stopReason() : recipes.health().problem();
+    }
+
+    @Override
+    public boolean hasStopped() {
+        return recipes.stopReason() != null;
+    }
+
+    @Override
+    public void close() {
+        try {
+            recipes.close();
+        } finally {
+            dialer.close();
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.zab.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.zab.ClusterAdmin;
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.ZabNode;
+import io.zab.embedded.TestServer;
+import io.zab.embedded.Zab;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.queue.WorkQueue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Tag("integration")
+@Timeout(180)
+class ClientModeTest {
+    static class Service {
+        final BlockingQueue<String> orders = new LinkedBlockingQueue<>();
+        final CountDownLatch reports = new CountDownLatch(1);
+
+        @ZabListener("orders")
+        void ship(String order) {
+            orders.add(order);
+        }
+
+        @ZabScheduled(cron = "* * * * * *", zone = "UTC")
+        void report() {
+            reports.countDown();
+        }
+    }
+
+    private static ApplicationContextRunner clientOf(TestServer server) {
+        return Contexts.unconfigured()
+                .withPropertyValues(server.clientProperties("billing").entrySet().stream()
+                        .map(Object::toString)
+                        .toArray(String[]::new))
+                .withPropertyValues(
+                        "zab.propose-timeout=1m", "zab.recipes.lease=1m", "spring.application.name=billing");
+    }
+
+    @Test
+    void annotationsTemplateLocksHealthAndMetersWorkWithoutANode() {
+        try (TestServer server = TestServer.start()) {
+            clientOf(server)
+                    .withPropertyValues("zab.startup-timeout=0s")
+                    .withBean(ObjectMapper.class, () -> new ObjectMapper())
+                    .withBean(Service.class)
+                    .run(context -> {
+                        assertThat(context).doesNotHaveBean(ZabNode.class).doesNotHaveBean(ClusterAdmin.class);
+                        Service service = context.getBean(Service.class);
+                        ZabTemplate template = context.getBean(ZabTemplate.class);
+                        new TransactionTemplate(new PseudoTransactionManager())
+                                .executeWithoutResult(status -> template.send("orders", "committed"));
+                        assertThat(service.orders.take()).isEqualTo("committed");
+                        template.send("orders", "direct");
+                        assertThat(service.orders.take()).isEqualTo("direct");
+                        service.reports.await();
+
+                        LockProvider shedLock = context.getBean(LockProvider.class);
+                        var nightly =
+                                new LockConfiguration(Instant.now(), "nightly", Duration.ofHours(1), Duration.ZERO);
+                        assertThat(shedLock.lock(nightly)).isPresent();
+                        assertThat(shedLock.lock(nightly)).isEmpty();
+
+                        Lock lock = context.getBean(LockRegistry.class).obtain("ledger");
+                        assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
+                        MeterRegistry registry = new SimpleMeterRegistry();
+                        context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(registry));
+                        Gauge held = registry.get("zab.locks.held")
+                                .tag("zab.node", "client")
+                                .gauge();
+                        Contexts.await("the gauge shows the hold", () -> held.value() == 1);
+                        assertThat(registry.find("zab.consumer.active").gauge()).isNotNull();
+                        lock.unlock();
+
+                        HealthIndicator readiness = context.getBean("zabHealthIndicator", HealthIndicator.class);
+                        assertThat(readiness.health().getStatus().getCode()).isEqualTo("UP");
+                    });
+        }
+    }
+
+    @Test
+    void mountBeanFailsTheStartOfAClient() {
+        try (TestServer server = TestServer.start()) {
+            clientOf(server)
+                    .withBean("ledger", Mount.class, () -> Coordination.create().mount())
+                    .run(context -> assertThat(context).getFailure().hasMessageContaining("\"ledger\" needs a node"));
+        }
+    }
+
+    @Test
+    void ownVariableThatFillsThePeerListStartsNoClient() {
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("zab.servers", "1=a:7400")
+                .withProperty("zab.peers", "${zab.servers}");
+
+        assertThat(Mode.isClient(environment)).isFalse();
+    }
+
+    @Test
+    void testServerConnectsTwoServices() throws Exception {
+        try (TestServer server = TestServer.start();
+                Zab billing = Zab.start(server.clientProperties("billing", "mail"));
+                Zab mail = Zab.start(server.clientProperties("mail"))) {
+            Coordination outbox = billing.inNamespace("mail");
+            outbox.queue("out", Codec.strings()).offer("invoice 7").get();
+
+            WorkQueue<String> out = mail.queue("out", Codec.strings());
+            assertThat(out.stats().get().ready()).isEqualTo(1);
+        }
+    }
+}
