@@ -1,5 +1,6 @@
 package io.zab.benchmarks.cluster;
 
+import io.zab.benchmarks.load.Waits;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.recipes.internal.remote.Rights;
@@ -28,7 +29,7 @@ public final class ClientAccess {
                 () -> tokens);
     }
 
-    /** Starts a client with the default settings. An empty {@code certificate} selects plaintext. */
+    /** Starts a client with the default lease. An empty {@code certificate} selects plaintext. */
     public static Zab connect(int port, String namespace, String certificate) {
         Properties settings = new Properties();
         settings.setProperty("zab.servers", Loopback.HOST + ":" + port);
@@ -37,6 +38,7 @@ public final class ClientAccess {
         settings.setProperty("zab.tls.enabled", String.valueOf(!certificate.isEmpty()));
         settings.setProperty("zab.tls.ca", certificate);
         settings.setProperty("zab.shutdown-hook", "off");
+        settings.setProperty("zab.propose-timeout", Waits.LIMIT.toString());
         return Zab.start(settings);
     }
 }
