@@ -48,11 +48,13 @@ public final class NewFile implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             throw new ZabException("Cannot write " + target + ": there is no directory " + directory + ". Create it");
         }
-        deleteAbandoned(directory);
         String writer = PID_SPACE.isEmpty()
                 ? ""
                 : PID_SPACE + tenDigits(ProcessHandle.current().pid());
-        return new NewFile(target, directory, Files.createTempFile(directory, ".zab-backup-" + writer, ".tmp"));
+        Path temporary = Files.createTempFile(directory, ".zab-backup-" + writer, ".tmp");
+        // A network file system stamps its files by its own clock.
+        deleteAbandoned(directory, temporary.toFile().lastModified());
+        return new NewFile(target, directory, temporary);
     }
 
     /** Identifies the machine or container within which process ids are unique; empty except on Linux. */
@@ -74,8 +76,8 @@ public final class NewFile implements AutoCloseable {
      * Deletes the temporary files whose writer has ended. Other machines may share the directory, so their files stay
      * until they have not changed for an hour.
      */
-    public static void deleteAbandoned(Path directory) {
-        long staleBefore = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+    public static void deleteAbandoned(Path directory, long nowMillis) {
+        long staleBefore = nowMillis - ABANDONED_AFTER.toMillis();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 Matcher name = TEMPORARY.matcher(String.valueOf(file.getFileName()));

@@ -71,7 +71,9 @@ class RecipeDataCompatibilityTest {
                 }
             }
 
-            // The long timers have not fired with the short ones.
+            cluster.node(1).admin().finishUpgrade(DEADLINE).join();
+
+            // The long timers have not fired with the short ones, or with the upgrade.
             assertThat(RecipeFixture.jobs(zab).stats().join().delayed()).isOne();
             assertThat(zab.lock("lock").tryAcquire(Duration.ZERO).join()).isEmpty();
         }
@@ -83,8 +85,11 @@ class RecipeDataCompatibilityTest {
         if (restored) {
             Backups.restore(backup, RecipeFixture.dataDir(root, 1), "fixture", 1, Backups.verify(backup), EPOCH_ABOVE);
         }
+        // The fixture's leases must end under the version that granted them, so no activation may overtake them.
         return TestCluster.start(
-                restored ? 1 : 3, (id, builder) -> RecipeFixture.mount(builder, RecipeFixture.dataDir(root, id), LONG));
+                restored ? 1 : 3,
+                (id, builder) ->
+                        RecipeFixture.mount(builder.holdUpgrades(true), RecipeFixture.dataDir(root, id), LONG));
     }
 
     /** Checks the state that no read shows. */

@@ -48,7 +48,7 @@ public final class BackupRoute implements RouteTable {
     }
 
     public static Routes of(ZabNode node, Path temporaryDirectory) {
-        NewFile.deleteAbandoned(temporaryDirectory);
+        NewFile.deleteAbandoned(temporaryDirectory, System.currentTimeMillis());
         return new BackupRoute(node, temporaryDirectory);
     }
 
