@@ -455,7 +455,9 @@
                 <exclude>io.zab.spring.internal</exclude>
                 <exclude>io.zab.storage</exclude>
                 <exclude>io.zab.transport.netty.codec</exclude>
+                <exclude>io.zab.transport.netty.frames</exclude>
                 <exclude>io.zab.transport.netty.keys</exclude>
+                <exclude>io.zab.transport.netty.loop</exclude>
                 <exclude>io.zab.transport.netty.wire</exclude>
                 <exclude>io.zab.zookeeper.internal</exclude>
               </excludes>

@@ -33,6 +33,7 @@ cd "$work/zab"
 
 # replace OLD NEW PATH ...
 replace() {
+  # shellcheck disable=SC2016 # Perl expands these variables.
   git grep -lzF -e "$1" -- "${@:3}" | OLD=$1 NEW=$2 xargs -0 perl -pi -e 's/\Q$ENV{OLD}/$ENV{NEW}/g'
 }
 
