@@ -74,8 +74,11 @@ find "$work/bundle" \( -name '*.jar' -o -name '*.pom' \) -print0 | xargs -0 -n 1
 
 mkdir "$work/out"
 jar --create --no-manifest --file "$work/out/central-bundle-$VERSION.zip" -C "$work/bundle" .
-cp zab-server/target/zab.tar.gz "$work/out/zab-$VERSION.tar.gz"
-(cd "$work/out" && shasum -a 256 "zab-$VERSION.tar.gz" >SHA256SUMS && "${sign[@]}" SHA256SUMS && "${sign[@]}" "zab-$VERSION.tar.gz")
+for format in tar.gz zip; do
+  cp "zab-server/target/zab.$format" "$work/out/zab-$VERSION.$format"
+  (cd "$work/out" && shasum -a 256 "zab-$VERSION.$format" >>SHA256SUMS && "${sign[@]}" "zab-$VERSION.$format")
+done
+"${sign[@]}" "$work/out/SHA256SUMS"
 
 git -c gpg.format=openpgp tag --local-user "$RELEASE_KEY" -m "Release $VERSION" "v$VERSION"
 git checkout -q "$prepared" -- .

@@ -31,7 +31,9 @@ grep -qF '<version>99.2.0-SNAPSHOT<' pom.xml
 
 cd target/release/99.1.0
 shasum -c SHA256SUMS
-gpg -q --verify SHA256SUMS.asc SHA256SUMS
+for file in SHA256SUMS zab-99.1.0.{tar.gz,zip}; do
+  gpg -q --verify "$file.asc" "$file"
+done
 tar -xzf zab-99.1.0.tar.gz
 zab/bin/zab --version | grep -F 99.1.0
 
