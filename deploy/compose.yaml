@@ -72,6 +72,8 @@ services:
       ZAB_TOKEN_FILE: /run/secrets/billing.token
       ZAB_NAMESPACE: billing
       ZAB_APPLICATION: billing
+      # By default, the heap is only a quarter of mem_limit.
+      JAVA_TOOL_OPTIONS: -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
     secrets: [api.pem, billing.token]
     stop_grace_period: 90s
     deploy:

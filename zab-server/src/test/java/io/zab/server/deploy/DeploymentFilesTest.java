@@ -89,6 +89,8 @@ class DeploymentFilesTest {
             }
             environments.add(localize(id, (Map<?, ?>) at(service, "environment")));
         }
+        assertThat(environments.get(SERVICE - 1).get("JAVA_TOOL_OPTIONS"))
+                .contains(find("ENV ZAB_JAVA_OPTS=(.*)", DOCKERFILE));
         List<String> check = list(compose, "services/zab-1/healthcheck/test").stream()
                 .skip(1)
                 .map(word -> addresses(1, word.toString()))
