@@ -35,13 +35,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration store of one node. Any thread. */
 public final class ConfigHandle implements ConfigStore {
-    /** A setting cannot be closed, so all settings of a key share one subscription that never ends. */
-    private static final Runnable KEEP_FOLLOWING = () -> {};
-
     private final RecipeClient client;
     private final ConfigState store;
     private final Watches watches;
     private final Registrations registrations;
+    private final SettingSubscriptions subscriptions;
     private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
     /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
     private int commitsAwaitingSession;
@@ -51,6 +49,7 @@ public final class ConfigHandle implements ConfigStore {
         this.store = store;
         this.watches = new Watches(client, store);
         this.registrations = new Registrations(client, store);
+        this.subscriptions = new SettingSubscriptions(client.views());
     }
 
     @Override
@@ -195,10 +194,11 @@ public final class ConfigHandle implements ConfigStore {
     @Override
     public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
         Checks.require(Checks.name("key", key));
+        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, codec, defaultValue);
         if (client.isRemote()) {
-            client.runLocked(() -> client.views().follow(new Query.Versions(key, Limits.KEY_VERSIONS), KEEP_FOLLOWING));
+            client.runLocked(() -> subscriptions.add(key, setting));
         }
-        return new LiveSetting<>(this, firstReads, key, codec, defaultValue);
+        return setting;
     }
 
     void reportRejection(String key, long revision, String error) {
@@ -207,6 +207,14 @@ public final class ConfigHandle implements ConfigStore {
 
     public boolean hasLocalKey(String key) {
         return localView().get(key).isPresent();
+    }
+
+    boolean isRemote() {
+        return client.isRemote();
+    }
+
+    boolean isReadyClient() {
+        return isRemote() && client.host().notReadyReason() == null;
     }
 
     boolean isSuspended() {

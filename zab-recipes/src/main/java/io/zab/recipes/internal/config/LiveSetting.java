@@ -10,10 +10,12 @@ import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.state.Checks;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -77,7 +79,14 @@ final class LiveSetting<T> implements Setting<T> {
             return;
         }
         CompletableFuture<?> read = store.get(key);
-        if (firstReads.failing) {
+        if (store.isReadyClient()) {
+            // A client has no copy of the key, so an interrupt or an earlier failure would yield the default.
+            try {
+                read.join();
+            } catch (CompletionException e) {
+                onFirstRead(e.getCause());
+            }
+        } else if (firstReads.failing) {
             var unused = read.whenComplete((entry, failure) -> onFirstRead(failure));
         } else {
             try {
@@ -105,6 +114,7 @@ final class LiveSetting<T> implements Setting<T> {
     private State<T> current() {
         State<T> known = cached;
         List<Version> versions = store.versionsOfSetting(key);
+        Reference.reachabilityFence(this); // See SettingSubscriptions.
         if (store.isSuspended() || versions.get(0).equals(known.version())) {
             return known;
         }
@@ -169,26 +179,33 @@ final class LiveSetting<T> implements Setting<T> {
         public void onReset(List<Entry> entries) {
             hasWaited = true;
             State<T> state = current();
-            resetRevision = state.version().revision();
-            deliver(state.value());
+            if (store.isRemote()) {
+                // The subscription may be behind the watch, which does not repeat what its reset contains.
+                Optional<Entry> entry =
+                        entries.stream().filter(each -> each.key().equals(key)).findFirst();
+                deliver(decodeOrReport(entry).orElse(state.value()));
+            } else {
+                resetRevision = state.version().revision();
+                deliver(state.value());
+            }
         }
 
         @Override
         public void onChanges(List<Change> changes) {
             for (Change change : changes) {
                 if (change.key().equals(key) && change.revision() > resetRevision) {
-                    decodeOrReport(change).ifPresent(this::deliver);
+                    decodeOrReport(change.after()).ifPresent(this::deliver);
                     // Keeps the last good value for get(), even if more bad ones follow than the history holds.
                     current();
                 }
             }
         }
 
-        private Optional<T> decodeOrReport(Change change) {
+        private Optional<T> decodeOrReport(Optional<Entry> entry) {
             try {
-                return Optional.of(decode(change.after()));
+                return Optional.of(decode(entry));
             } catch (IOException | RuntimeException e) {
-                report(change.revision(), e);
+                report(entry.orElseThrow().revision(), e);
                 return Optional.empty();
             }
         }

@@ -7,6 +7,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The takes whose maxAttempts bounds how often the application sees a message. A part of mount version 4.
@@ -15,6 +16,9 @@ import java.util.List;
  * application saw counts as an attempt, and a lease that ends before that record does not.
  */
 public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
+    /** The least time that a client has to begin a delivery. With less, it might never get a message. */
+    static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     public sealed interface Command {
         @Tag(1)
         record Take(QueueCommand.Take take, boolean byConsumer) implements Command {}
@@ -37,19 +41,35 @@ public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
     @Override
     protected Object apply(Command command) {
         if (command instanceof Command.Take take) {
-            Object result = take.byConsumer()
-                    ? queues.attempts.apply(new AttemptCommand.ConsumerTake(take.take()))
-                    : queues.take(take.take(), false);
-            if (result.equals(true)) {
-                takes.put(take.take().claim(), new Row(false));
-            }
-            return result;
+            return queues.inherits(take.take().bounds())
+                    ? takeInheriting(take.take(), take.byConsumer())
+                    : take(take.take(), take.byConsumer(), true);
         }
         QueueCommand.Extend lease = ((Command.Begin) command).lease();
         Object result = queues.apply(lease);
         Message message = queues.messages().get(lease.id());
         if (result.equals(true) && message != null && covers(message)) {
             takes.put(message.taker(), new Row(true));
+        }
+        return result;
+    }
+
+    /** Decides for a client what {@link QueueRequests} decides on a node, which knows the queue's bounds. */
+    private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
+        QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
+        boolean limited = bounds.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
+        long leaseNanos = limited && !byConsumer ? Math.max(take.leaseNanos(), BEGIN_NANOS) : take.leaseNanos();
+        return take(
+                new QueueCommand.Take(take.claim(), take.queue(), bounds, leaseNanos, take.queues()),
+                byConsumer,
+                limited);
+    }
+
+    private Object take(QueueCommand.Take take, boolean byConsumer, boolean limited) {
+        Object result =
+                byConsumer ? queues.attempts.apply(new AttemptCommand.ConsumerTake(take)) : queues.take(take, false);
+        if (limited && result.equals(true)) {
+            takes.put(take.claim(), new Row(false));
         }
         return result;
     }

@@ -78,10 +78,10 @@ public final class PreparedOffer {
      * @return the message's id or a {@link Refusal}. If the node rejects the request, the future has already failed
      */
     public CompletableFuture<?> submitWithoutDeadline(MountHost.Lane lane, boolean unbounded) {
-        Bounds bounds = requests.requested();
-        if (unbounded) {
-            bounds = new Bounds(Integer.MAX_VALUE, Long.MAX_VALUE, bounds.maxAttempts());
-        }
+        Bounds bounds = unbounded
+                ? new Bounds(
+                        Integer.MAX_VALUE, Long.MAX_VALUE, requests.requested().maxAttempts())
+                : requests.offered();
         boolean ownBounds = client.isActive(Feature.CHANGED_QUEUE_OPTIONS);
         Bounds named = ownBounds ? bounds : requests.boundsInUse();
         if (!named.equals(bounds)) {
@@ -136,6 +136,7 @@ public final class PreparedOffer {
      */
     public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
         PreparedOffer first = offers.get(0);
+        first.requests.fetchInheritedBounds();
         Answer answer = first.load();
         View.QueueLoad load =
                 answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));

@@ -8,6 +8,12 @@ import io.zab.recipes.queue.QueueOptions;
 public sealed interface QueueCommand {
     /** The replicated form of {@link QueueOptions}. */
     record Bounds(int maxMessages, long maxBytes, int maxAttempts) {
+        /** In a client's command: the bounds that the queue was created with, or else {@link #DEFAULTS}. */
+        static final Bounds INHERITED = new Bounds(0, 0, 0);
+
+        /** Mount version 4 depends on these values. */
+        static final Bounds DEFAULTS = new Bounds(100_000, 64L << 20, 10);
+
         String describe() {
             return "maxMessages=" + maxMessages + " maxBytes=" + maxBytes + " maxAttempts=" + maxAttempts;
         }

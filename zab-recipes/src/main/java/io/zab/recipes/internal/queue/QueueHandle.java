@@ -152,13 +152,11 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
-        requests.fetchInheritedBounds();
         return new ConsumerLoop<>(consumers, scope, requests, codec, concurrency, options, handler).start();
     }
 
     @Override
     public CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait) {
-        requests.fetchInheritedBounds();
         Take take = new Take(Checks.nanos(lease), Checks.nanos(wait));
         Refusal refusal = Checks.lease(take.leaseNanos);
         return refusal != null ? ZabFuture.failed(refusal.toException()) : take.start();

@@ -36,8 +36,6 @@ final class QueueRequests {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /** How long requests wait for version 2 before they use the queue's bounds. */
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The least time that a client has to begin a delivery. With less, it might never get a message. */
-    private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How old a client's knowledge of the queue's bounds and load may be. */
     static final Duration FORECAST_AGE = Duration.ofMillis(100);
@@ -87,7 +85,7 @@ final class QueueRequests {
         return created == null ? bounds : created;
     }
 
-    /** Lets a client learn the bounds that its takes inherit. It cannot wait for them later, under the monitor. */
+    /** Lets a client learn the inherited bounds. Under the monitor, it does not wait for the answer. */
     void fetchInheritedBounds() {
         var unused = requested();
     }
@@ -101,6 +99,21 @@ final class QueueRequests {
         return inherits ? boundsInUse() : bounds;
     }
 
+    private boolean inheritsRemotely() {
+        return inherits && client.isRemote();
+    }
+
+    private byte[] inheritingTake(ClaimId claim, long leaseNanos, boolean waits, boolean byConsumer) {
+        fetchInheritedBounds(); // Only rejectIfExhausted needs them.
+        var take = new QueueCommand.Take(claim, name, Bounds.INHERITED, leaseNanos, waits);
+        return queues.limits.encode(new DeliveryLimits.Command.Take(take, byConsumer));
+    }
+
+    /** Returns the bounds that an offer names. */
+    Bounds offered() {
+        return inheritsRemotely() ? Bounds.INHERITED : requested();
+    }
+
     /** The queue stores only the number, so inherited options treat any but the default as explicit. */
     private boolean countsCrashes() {
         return inherits ? boundsInUse().maxAttempts() != bounds.maxAttempts() : countsCrashes;
@@ -112,8 +125,12 @@ final class QueueRequests {
 
     /** Returns the record of a take. The caller holds the monitor. */
     byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
+        if (inheritsRemotely()) {
+            return inheritingTake(claim, leaseNanos, waits, false);
+        }
         if (limitsDeliveries()) {
-            var take = new QueueCommand.Take(claim, name, requested(), Math.max(leaseNanos, BEGIN_NANOS), waits);
+            var take = new QueueCommand.Take(
+                    claim, name, requested(), Math.max(leaseNanos, DeliveryLimits.BEGIN_NANOS), waits);
             return queues.limits.encode(new DeliveryLimits.Command.Take(take, false));
         }
         if (allowsOwnBounds()) {
@@ -129,6 +146,9 @@ final class QueueRequests {
 
     /** Like {@link #take}, for a consumer. */
     byte[] consumerTake(ClaimId claim, long leaseNanos) {
+        if (inheritsRemotely()) {
+            return inheritingTake(claim, leaseNanos, true, true);
+        }
         var take = new QueueCommand.Take(claim, name, requested(), leaseNanos, true);
         if (limitsDeliveries()) {
             return queues.limits.encode(new DeliveryLimits.Command.Take(take, true));
@@ -188,7 +208,7 @@ final class QueueRequests {
     }
 
     QueueCommand.Offer offerCommand(int priority, long delayNanos, byte[] value) {
-        return new QueueCommand.Offer(name, requested(), priority, delayNanos, value);
+        return new QueueCommand.Offer(name, offered(), priority, delayNanos, value);
     }
 
     /**

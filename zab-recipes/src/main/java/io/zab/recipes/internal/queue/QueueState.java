@@ -6,6 +6,7 @@ import io.zab.recipes.internal.queue.Message.Status;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.RecipeState;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -172,6 +174,9 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     /** @param sameBounds whether the offer must name the bounds that the queue was created with */
     Object offer(QueueCommand.Offer offer, boolean sameBounds, long keyBytes) {
+        if (inherits(offer.bounds())) {
+            return offer(offer.with(inheritedBounds(offer.queue())), sameBounds, keyBytes);
+        }
         Refusal refusal = Checks.first(
                 state.checkName(Kind.QUEUE, offer.queue()),
                 checkBounds(offer.queue(), offer.bounds(), sameBounds),
@@ -191,6 +196,14 @@ public final class QueueState extends RecipeState<QueueCommand> {
             state.timers().start(this, id, offer.delayNanos());
         }
         return id;
+    }
+
+    boolean inherits(Bounds named) {
+        return Clients.isClient(state.proposer()) && named.equals(Bounds.INHERITED);
+    }
+
+    Bounds inheritedBounds(String queue) {
+        return Objects.requireNonNullElse(queues.get(queue), Bounds.DEFAULTS);
     }
 
     private @Nullable Refusal checkBounds(String queue, Bounds bounds, boolean sameBounds) {
