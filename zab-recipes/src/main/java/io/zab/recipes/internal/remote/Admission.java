@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.remote;
 
 import io.zab.MountHost;
+import io.zab.OverloadedException;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.state.Clients;
@@ -31,7 +32,12 @@ final class Admission {
     /** The limit of both the urgent and the control lane, so that the node's own ticks and sessions still pass. */
     private static final int CONTROL_MAX = MountHost.CONTROL_PERMITS / 8;
 
-    record Proposal(byte[] record, MountHost.Lane lane, RecipeHost.Completion completion) {}
+    record Proposal(byte[] record, MountHost.Lane lane, RecipeHost.Completion completion) {
+        /** Bulk writes must not shut out claims and releases, so small ones are free. */
+        int charge() {
+            return lane != MountHost.Lane.DIRECT && record.length <= UNIT_BYTES / 4 ? 0 : record.length;
+        }
+    }
 
     private static final class Share {
         final Set<Inlet> waiting = new LinkedHashSet<>();
@@ -40,6 +46,7 @@ final class Admission {
     }
 
     private final RecipeClient node;
+    private final SharedMemory queuedMemory;
     private final Map<Rights, Share> shares = new LinkedHashMap<>();
     private final Set<Share> turns = new LinkedHashSet<>();
     private final Map<Object, Proposal> urgent = new LinkedHashMap<>();
@@ -49,6 +56,7 @@ final class Admission {
 
     Admission(RecipeClient node) {
         this.node = node;
+        this.queuedMemory = new SharedMemory(node.host().heapBytes() / 8);
     }
 
     static int weightOf(byte[] record) {
@@ -63,25 +71,43 @@ final class Admission {
             return null;
         }
         share.connections++;
-        return new Inlet(share);
+        return new Inlet(rights, share);
     }
 
     /** The commands of one connection. */
     final class Inlet {
+        private final Rights rights;
         private final Share share;
         private final Deque<Proposal> queued = new ArrayDeque<>();
 
-        private Inlet(Share share) {
+        private Inlet(Rights rights, Share share) {
+            this.rights = rights;
             this.share = share;
         }
 
+        /** Returns a window with which all of the token's connections together fill half of its memory. */
+        int windowBytes() {
+            long even = queuedMemory.limitPerToken() / 2 / share.connections;
+            return (int) Math.max(UNIT_BYTES, Math.min(Frame.COMMAND_WINDOW_BYTES, even));
+        }
+
         void add(Proposal proposal) {
+            if (!queuedMemory.tryReserve(rights, proposal.charge())) {
+                proposal.completion()
+                        .complete(
+                                null,
+                                new OverloadedException(
+                                        "Not applied: the pending writes of this token's clients fill its share of the server's heap. Back off and retry"));
+                return;
+            }
             queued.add(proposal);
             share.waiting.add(this);
             pump(share);
         }
 
         void close() {
+            queued.forEach(proposal -> queuedMemory.release(rights, proposal.charge()));
+            queued.clear();
             share.waiting.remove(this);
             if (--share.connections == 0) {
                 shares.values().removeIf(each -> each.connections == 0 && each.weight == 0);
@@ -95,7 +121,9 @@ final class Admission {
             Share share = takeFirst(turns);
             if (!share.waiting.isEmpty() && share.weight < WEIGHT_PER_TOKEN_MAX) {
                 Inlet inlet = takeFirst(share.waiting);
-                propose(share, inlet.queued.remove());
+                Proposal next = inlet.queued.remove();
+                queuedMemory.release(inlet.rights, next.charge());
+                propose(share, next);
                 if (!inlet.queued.isEmpty()) {
                     share.waiting.add(inlet);
                 }

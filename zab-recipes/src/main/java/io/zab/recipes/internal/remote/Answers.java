@@ -26,16 +26,21 @@ final class Answers {
 
     private static final int PAUSE_FACTOR = 3;
 
+    /** The heap that a question and its index entries take beyond the size of its frame. */
+    private static final int QUESTION_BYTES = 384;
+
     /** A query or a subscription. */
     final class Question {
         final long number;
         final Query query;
         private final boolean standing;
+        private final int charge;
 
-        Question(long number, Query query, boolean standing) {
+        Question(long number, Query query, boolean standing, int bytes) {
             this.number = number;
             this.query = query;
             this.standing = standing;
+            this.charge = standing || bytes > Frame.SUBSCRIPTION_BYTES_MAX ? QUESTION_BYTES + bytes : 0;
         }
 
         Connection connection() {
@@ -58,6 +63,7 @@ final class Answers {
     private final Set<Question> due = new LinkedHashSet<>();
     private final Map<Long, Question> subscriptions = new TreeMap<>();
     private @Nullable Sending sending;
+    private long chargedBytes;
     private int openQueries;
     private int unconfirmedBytes;
     private long busyNanos;
@@ -75,7 +81,10 @@ final class Answers {
     boolean handle(Frame frame, int bytes) {
         if (frame instanceof Frame.Ask ask && bytes <= Frame.QUERY_BYTES_MAX && openQueries < Frame.QUERIES_MAX) {
             openQueries++;
-            Question question = new Question(ask.number(), ask.query(), false);
+            Question question = new Question(ask.number(), ask.query(), false, bytes);
+            if (!reserveOrClose(question)) {
+                return true;
+            }
             if (ask.linearizable()) {
                 beforeBarrier.add(question);
                 gateway.awaitBarrier(connection);
@@ -83,11 +92,12 @@ final class Answers {
                 question.answerSoon();
             }
         } else if (frame instanceof Frame.Subscribe subscribe && bytes <= Frame.SUBSCRIPTION_BYTES_MAX) {
-            return subscribe(subscribe);
+            return subscribe(subscribe, bytes);
         } else if (frame instanceof Frame.Unsubscribe unsubscribe) {
             Question ended = subscriptions.remove(unsubscribe.number());
             if (ended != null) {
                 due.remove(ended);
+                release(ended.charge);
                 gateway.publisher.unsubscribe(ended);
             }
         } else if (frame instanceof Frame.Received received
@@ -101,18 +111,38 @@ final class Answers {
         return true;
     }
 
-    private boolean subscribe(Frame.Subscribe frame) {
-        Question question = new Question(frame.number(), frame.query(), true);
+    private boolean subscribe(Frame.Subscribe frame, int bytes) {
+        Question question = new Question(frame.number(), frame.query(), true, bytes);
         if (!Publisher.canFollow(frame.query())
                 || subscriptions.size() >= Frame.SUBSCRIPTIONS_MAX
                 || subscriptions.putIfAbsent(frame.number(), question) != null) {
             return false;
+        }
+        if (!reserveOrClose(question)) {
+            return true;
         }
         if (rights.checkName(frame.query().name()) == null) {
             gateway.publisher.subscribe(question);
         }
         question.answerSoon();
         return true;
+    }
+
+    /** Refusing only the subscription would leave the client with a stale value. Another server may have the memory. */
+    private boolean reserveOrClose(Question question) {
+        if (!gateway.questionMemory.tryReserve(rights, question.charge)) {
+            connection.close(
+                    Frame.Reason.UNAVAILABLE,
+                    "the settings and watches of this token's clients fill its share of the server's heap. Watch a common prefix instead, or raise that heap");
+            return false;
+        }
+        chargedBytes += question.charge;
+        return true;
+    }
+
+    private void release(long bytes) {
+        chargedBytes -= bytes;
+        gateway.questionMemory.release(rights, bytes);
     }
 
     int subscriptions() {
@@ -148,6 +178,7 @@ final class Answers {
 
     private Sending evaluate(Question question) {
         due.remove(question);
+        release(question.standing ? 0 : question.charge);
         long began = scheduler.now();
         Refusal denial = CommandRules.check(question.query, rights);
         Answer answer = denial != null ? Answer.refused(denial) : question.query.answer(gateway.engine);
@@ -167,6 +198,7 @@ final class Answers {
     }
 
     void close() {
+        release(chargedBytes);
         subscriptions.values().forEach(gateway.publisher::unsubscribe);
     }
 }

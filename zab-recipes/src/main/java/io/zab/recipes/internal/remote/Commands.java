@@ -28,10 +28,15 @@ final class Commands {
 
     private long lastNumber;
     private int sentBytes;
+    private int windowBytes;
     private byte @Nullable [] refutation;
 
     Commands(RemoteHost host) {
         this.host = host;
+    }
+
+    void setWindow(int bytes) {
+        windowBytes = bytes;
     }
 
     boolean isEmpty() {
@@ -66,7 +71,7 @@ final class Commands {
                         || (host.uplink.isAttached() && host.client().isClosed()))
                 && !unsent.isEmpty()
                 && lastNumber - acknowledged() < Clients.WINDOW
-                && sentBytes < Frame.COMMAND_WINDOW_BYTES) {
+                && sentBytes < windowBytes) {
             Request command = unsent.iterator().next();
             unsent.remove(command);
             sent.put(++lastNumber, command);

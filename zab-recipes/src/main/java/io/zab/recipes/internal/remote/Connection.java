@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -180,7 +181,12 @@ final class Connection implements Gateway.Accepted {
     private void welcome(long zxid) {
         if (node.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
-            send(new Frame.Welcome(Frame.PROTOCOL, gateway.clusterId.get(), zxid, payloadBytesMax()));
+            send(new Frame.Welcome(
+                    Frame.PROTOCOL,
+                    gateway.clusterId.get(),
+                    zxid,
+                    payloadBytesMax(),
+                    caller().commands().windowBytes()));
         } else {
             node.host().requestVersion();
             close(
@@ -341,7 +347,8 @@ final class Connection implements Gateway.Accepted {
                         "the server is not ready: "
                                 + Objects.requireNonNullElse(node.host().notReadyReason(), "it has no quorum"));
             } else if (isAttached() && failure == null) {
-                send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax()));
+                int window = caller().commands().windowBytes();
+                send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax(), window));
                 caller().answers().onBarrierPassed(queries);
             } else if (isAttached()) {
                 gateway.awaitBarrier(this);
@@ -365,7 +372,7 @@ final class Connection implements Gateway.Accepted {
         if (!maySend()) {
             return;
         }
-        Iterator<View> rest = views.iterator();
+        Iterator<View> rest = limitInlineValues(views).iterator();
         long batch = 0;
         do {
             List<View> part = Frames.nextPart(rest);
@@ -374,6 +381,21 @@ final class Connection implements Gateway.Accepted {
             batch += bytes.length;
         } while (rest.hasNext());
         largestBatch = Math.max(largestBatch, batch);
+    }
+
+    /** Many small messages would delay a renewal as a large one does, so the client fetches those beyond a window. */
+    private List<View> limitInlineValues(List<View> views) {
+        long free = Frame.ANSWER_WINDOW_BYTES - link.queuedBytes();
+        List<View> limited = new ArrayList<>(views.size());
+        for (View view : views) {
+            if (view instanceof View.Taken taken) {
+                free -= taken.message().value().length;
+                limited.add(free < 0 ? taken.withoutValue() : taken);
+            } else {
+                limited.add(view);
+            }
+        }
+        return limited;
     }
 
     private boolean maySend() {

@@ -18,10 +18,10 @@ sealed interface Frame {
     int QUERIES_MAX = 256;
 
     int QUERY_BYTES_MAX = 32 << 10;
-    int SUBSCRIPTIONS_MAX = 16_384;
+    int SUBSCRIPTIONS_MAX = 65_536;
     int SUBSCRIPTION_BYTES_MAX = 1 << 10;
 
-    /** A client sends no further command while so much is not answered. */
+    /** A client sends no further command while so much is not answered. Its server may ask for a smaller window. */
     int COMMAND_WINDOW_BYTES = 1 << 20;
 
     /** A server sends no further answer while so much is not confirmed, so that a renewal never waits long. */
@@ -67,7 +67,8 @@ sealed interface Frame {
 
     /** The token is valid, and the server has passed a read barrier. */
     @Tag(20)
-    record Welcome(int protocol, String cluster, long zxid, int payloadBytesMax) implements Frame {}
+    record Welcome(int protocol, String cluster, long zxid, int payloadBytesMax, int commandWindowBytes)
+            implements Frame {}
 
     /** Views that belong to the next {@link Attached} or {@link Update}. */
     @Tag(21)
@@ -96,7 +97,7 @@ sealed interface Frame {
 
     /** Completes all barriers up to this number. */
     @Tag(26)
-    record Passed(long number, long zxid, int payloadBytesMax) implements Frame {}
+    record Passed(long number, long zxid, int payloadBytesMax, int commandWindowBytes) implements Frame {}
 
     /** A piece of the answer to a query or a subscription. Answers do not interleave. */
     @Tag(27)

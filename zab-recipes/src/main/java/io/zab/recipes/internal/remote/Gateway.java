@@ -36,6 +36,7 @@ public final class Gateway {
     final Admission admission;
     final Publisher publisher;
     final LargestUser largestUser;
+    final SharedMemory questionMemory;
 
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
@@ -56,6 +57,7 @@ public final class Gateway {
         this.admission = new Admission(node);
         this.publisher = new Publisher(engine);
         this.largestUser = new LargestUser(node);
+        this.questionMemory = new SharedMemory(node.host().heapBytes() / 4);
         node.runLocked(() -> {
             node.observe(new StateListener() {
                 @Override

@@ -116,8 +116,9 @@ public final class RemoteHost implements RecipeHost {
         return id;
     }
 
-    void setPayloadBytesMax(int bytes) {
-        payloadBytesMax = Math.min(bytes, RECORD_BYTES_MAX);
+    void setLimits(int payloadBytes, int commandWindowBytes) {
+        payloadBytesMax = Math.min(payloadBytes, RECORD_BYTES_MAX);
+        commands.setWindow(commandWindowBytes);
     }
 
     void onAttached(long asIdentity, Frame.Attached attached, List<View> views) {

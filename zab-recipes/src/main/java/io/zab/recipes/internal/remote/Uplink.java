@@ -241,7 +241,7 @@ final class Uplink {
                 host.reads.onAnswered(answered, bytes);
             } else if (frame instanceof Frame.Passed passed) {
                 onServed();
-                host.setPayloadBytesMax(passed.payloadBytesMax());
+                host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());
                 host.mirror.advanceTo(passed.zxid());
                 host.reads.onPassed(passed);
                 host.commands.pump();
@@ -274,7 +274,7 @@ final class Uplink {
             chosen = this;
             heardTick = ticks;
             unfinishedAttaches = Math.min(ATTEMPTS_MAX, unfinishedAttaches + 1);
-            host.setPayloadBytesMax(welcome.payloadBytesMax());
+            host.setLimits(welcome.payloadBytesMax(), welcome.commandWindowBytes());
             link.send(Frames.encode(new Frame.Attach(host.settings.secret(), identity, ++generation)));
         }
 
