@@ -26,7 +26,6 @@ import picocli.CommandLine;
 final class LockCommand extends RecipeCommand {
     private static final long CHECK_MILLIS = 10;
     private static final int REQUESTS_MAX = 3;
-    private static final Duration FIRST_POLL = Duration.ofSeconds(1);
 
     /** How long the command may take to end after this program was asked to stop. */
     private static final Duration STOP_GRACE = Duration.ofSeconds(5);
@@ -89,13 +88,8 @@ final class LockCommand extends RecipeCommand {
     private LockClient acquire(Duration ttl, StopRequest stop) throws InterruptedException {
         long began = System.nanoTime();
         for (int requests = 1; ; requests++) {
-            Answer accepted = successful(read(tracked((http, server, timeout) -> LockClient.request(
-                    http,
-                    server,
-                    name,
-                    ttl,
-                    waitLeft(began),
-                    timeout.compareTo(FIRST_POLL) < 0 ? timeout : FIRST_POLL))));
+            Answer accepted = successful(read(tracked((http, server, timeout) ->
+                    LockClient.request(http, server, name, ttl, waitLeft(began), shareOf(timeout)))));
             LockClient lock = new LockClient(client(), lastServer(), name, ttl, accepted);
             if (accepted.status() == 202 && requests == 1) {
                 terminal.err().println("Waiting for the lock " + Terminal.escape(name));
@@ -104,10 +98,18 @@ final class LockCommand extends RecipeCommand {
             if (problem == null) {
                 return lock;
             }
+            // The node may still have this request, and the next one would queue behind it.
+            lock.release();
             if (requests == REQUESTS_MAX) {
                 throw new CommandFailed(ExitStatus.FAILED, "The command was not started. " + problem);
             }
         }
+    }
+
+    /** Divides the timeout among the nodes, so that a frozen one leaves time for the others. Each gets a full poll. */
+    private Duration shareOf(Duration timeout) {
+        long poll = Math.min(timeout.toMillis(), LockClient.POLL.toMillis());
+        return Duration.ofMillis(Math.max(poll, timeout.toMillis() / uris().size()));
     }
 
     private @Nullable Duration waitLeft(long began) {

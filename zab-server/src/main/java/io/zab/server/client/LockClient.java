@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #remainingNanos()} is positive. A background thread renews it. One thread controls the request.
  */
 public final class LockClient {
+    /** How long a node waits for the lock before it responds. */
+    public static final Duration POLL = Duration.ofSeconds(1);
+
     private static final int RENEWALS_PER_TTL = 5;
-    private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration RELEASE = Duration.ofSeconds(2);
     private static final byte[] NO_BODY = {};
 
@@ -42,7 +44,8 @@ public final class LockClient {
     }
 
     /**
-     * Asks a node for a lock. It is safe to repeat, because a request that is not renewed expires.
+     * Asks a node for a lock. It is safe to repeat, because a request that is not renewed expires. The new
+     * request waits for that, however, so the timeout should allow for a slow node.
      *
      * @param wait how long the request may queue; null for no limit
      * @param timeout how long the node may take to respond
@@ -51,7 +54,7 @@ public final class LockClient {
             NodeClient client, URI server, String name, Duration ttl, @Nullable Duration wait, Duration timeout)
             throws IOException, InterruptedException {
         String query = "?ttl=" + ttl.toMillis() + (wait == null ? "" : "&wait=" + wait.toMillis()) + "&timeout="
-                + timeout.toMillis();
+                + Math.min(timeout.toMillis(), POLL.toMillis());
         return client.send(server, "POST", "/locks/" + Keys.encode(name) + query, NO_BODY, timeout);
     }
 
