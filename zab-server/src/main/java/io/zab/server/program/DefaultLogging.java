@@ -3,13 +3,19 @@ package io.zab.server.program;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.pattern.Abbreviator;
+import ch.qos.logback.classic.pattern.TargetLengthBasedClassNameAbbreviator;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 
 /** Logs warnings to stderr, unless logback finds a configuration file. Parsing a default file would delay every command. */
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
@@ -26,9 +32,9 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
     private static void useDefaults(LoggerContext logs) {
         // Keep logback's own status messages off stdout, which is reserved for results.
         logs.getStatusManager().add(new NopStatusListener());
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logs);
-        encoder.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} %msg%n");
+        encoder.setLayout(new LineLayout());
         encoder.start();
         ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
         stderr.setContext(logs);
@@ -42,5 +48,24 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         // It warns about each invalid Host header and quotes the client's text. The client gets a 400 response anyway.
         logs.getLogger("org.eclipse.jetty.util.HostPort").setLevel(Level.ERROR);
         logs.getLogger("io.zab.audit").setLevel(Level.INFO);
+    }
+
+    /** The format of {@code logback-files.xml}. Logback's pattern layout would load all of its converters at the start. */
+    private static final class LineLayout extends LayoutBase<ILoggingEvent> {
+        private final DateTimeFormatter time =
+                DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
+        private final Abbreviator names = new TargetLengthBasedClassNameAbbreviator(20);
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            return String.format(
+                    "%s %-5s [%s] %s %s%n%s",
+                    time.format(event.getInstant()),
+                    event.getLevel(),
+                    event.getThreadName(),
+                    names.abbreviate(event.getLoggerName()),
+                    event.getFormattedMessage(),
+                    ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
     }
 }

@@ -22,7 +22,7 @@ class DefaultLoggingTest {
                         System.setProperty("logback.configurationFile", file[0]);
                     }
                     org.slf4j.LoggerFactory.getLogger("io.zab").info("detail");
-                    org.slf4j.LoggerFactory.getLogger("io.zab").warn("warning");
+                    org.slf4j.LoggerFactory.getLogger("io.zab").warn("warn{}", "ing", new Exception(new Error("cause")));
                     org.slf4j.LoggerFactory.getLogger("io.zab.audit").info("login");
                 }
             }
@@ -44,7 +44,8 @@ class DefaultLoggingTest {
     @Test
     void logsWarningsAndAuditLinesWithoutAFile() throws Exception {
         assertThat(stderr())
-                .contains("WARN  [main] io.zab warning", "io.zab.audit login")
+                .contains("WARN  [main] io.zab warning", "Caused by: java.lang.Error: cause", "\tat Logs.main")
+                .containsPattern("(?m)^[-0-9]{10}T[:0-9]{8}\\.\\d{3}\\S+ INFO  \\[main] io.zab.audit login$")
                 .doesNotContain("detail");
     }
 
