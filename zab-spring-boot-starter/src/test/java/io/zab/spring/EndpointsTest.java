@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
 import io.zab.ClusterAdmin;
+import io.zab.ZabNode;
 import io.zab.embedded.Zab;
 import io.zab.micrometer.BackupMetrics;
+import io.zab.recipes.Coordination;
 import io.zab.spring.internal.actuate.BackupEndpoint;
 import io.zab.spring.internal.actuate.ConsoleEndpoint;
 import io.zab.spring.internal.actuate.MembersEndpoint;
@@ -195,6 +197,8 @@ class EndpointsTest {
         runner.withPropertyValues("zab.backup.dir=" + backups).run(context -> {
             assertThat(context.getBeanProvider(BackupMetrics.class)).hasSize(1);
             assertThat(context.getBean(Zab.class).backupAge().toHours()).isZero();
+            Zab wrapped = Zab.of(context.getBean(ZabNode.class), context.getBean(Coordination.class));
+            assertThat(wrapped.backupAge().toHours()).isZero();
             Object file = context.getBean(BackupEndpoint.class)
                     .backup(SecurityContext.NONE, null)
                     .getBody()

@@ -8,6 +8,8 @@ import io.zab.embedded.internal.backup.BackupPlan;
 import io.zab.embedded.internal.backup.ScheduledBackups;
 import io.zab.recipes.Coordination;
 import io.zab.transport.Transport;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A running node, its recipes and its transport, which a standalone node lacks. */
@@ -16,12 +18,16 @@ public record ManagedNode(
         Coordination coordination,
         @Nullable Transport transport,
         @Nullable ScheduledBackups backups) implements Backend {
+    /** The open schedules. {@code Zab.of} receives only the node, and must report and close its backups. */
+    private static final Map<ZabNode, ScheduledBackups> SCHEDULES = new ConcurrentHashMap<>();
+
     public ManagedNode(ZabNode node, Coordination coordination, @Nullable Transport transport) {
-        this(node, coordination, transport, null);
+        this(node, coordination, transport, SCHEDULES.get(node));
     }
 
     ManagedNode withBackups(BackupPlan plan) {
-        return new ManagedNode(node, coordination, transport, ScheduledBackups.start(node, plan));
+        SCHEDULES.put(node, ScheduledBackups.start(node, plan));
+        return new ManagedNode(node, coordination, transport);
     }
 
     @Override
@@ -44,6 +50,7 @@ public record ManagedNode(
     public void close() {
         try {
             if (backups != null) {
+                SCHEDULES.remove(node);
                 backups.close();
             }
             node.close();
