@@ -94,6 +94,10 @@ public final class ZabAutoConfiguration {
             ObjectProvider<Transport> transport,
             ObjectProvider<SslBundles> bundles)
             throws InterruptedException {
+        if (Mode.isClient(environment)) {
+            throw new PropertyException(Key.SERVERS + " was not set when Spring chose the beans of a node."
+                    + " Set it before the context starts, and for AOT mode also during the build");
+        }
         warnAboutIgnored(environment);
         NodeSettings settings = TestHint.onFailure(
                 environment,

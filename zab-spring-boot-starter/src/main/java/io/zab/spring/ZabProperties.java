@@ -96,6 +96,12 @@ record ZabProperties(
         @Nullable Map<String, Queue> queues,
         @NestedConfigurationProperty @Nullable ZookeeperProperties zookeeper) {
 
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "ZabProperties[id=" + id + ", cluster=" + cluster + "]";
+    }
+
     /**
      * The security of the links between nodes.
      *

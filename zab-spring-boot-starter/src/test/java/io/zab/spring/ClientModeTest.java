@@ -15,8 +15,10 @@ import io.zab.embedded.TestServer;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.queue.WorkQueue;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,8 +29,14 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.mock.env.MockEnvironment;
@@ -111,13 +119,43 @@ class ClientModeTest {
         }
     }
 
-    @Test
-    void ownVariableThatFillsThePeerListStartsNoClient() {
-        MockEnvironment environment = new MockEnvironment()
-                .withProperty("zab.servers", "1=a:7400")
-                .withProperty("zab.peers", "${zab.servers}");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zab.peers      | ${ZAB_SERVERS}   | 1=a:7400       | own | false
+            zab.peers      | 1=${ZAB_SERVERS} | a:7400         | ''  | false
+            zab.peers      | 1=a:7400         | https://a:8081 | own | false
+            zab.peers      | 1=a:7400         | a,b            | ''  | false
+            zab.standalone | true             | 1=a:7400       | ''  | false
+            zab.peers      | 1=a:7400         | a:7500         | own | true
+            zab.standalone | true             | a:7500         | ''  | true
+            zab.standalone | true             | a              | own | true
+            zab.standalone | false            | a              | ''  | true
+            """)
+    void applicationsOwnVariablesBesideANodeSelectNoClient(
+            String key, String value, String servers, String token, boolean client) {
+        MockEnvironment environment = new MockEnvironment().withProperty(key, value);
+        environment
+                .getPropertySources()
+                .addLast(new SystemEnvironmentPropertySource(
+                        "systemEnvironment", Map.of("ZAB_SERVERS", servers, "ZAB_TOKEN", token)));
 
-        assertThat(Mode.isClient(environment)).isFalse();
+        assertThat(Mode.isClient(environment)).isEqualTo(client);
+    }
+
+    @Test
+    void serversThatAreSetAfterTheBeansWereChosenStartNoStandaloneNode(@TempDir Path directory) {
+        Contexts.unconfigured()
+                .withPropertyValues("zab.standalone=true", "zab.data-dir=" + directory)
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(beans ->
+                        TestPropertyValues.of("zab.servers=127.0.0.1:7500").applyTo(context)))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("AOT"));
+    }
+
+    @Test
+    void textOfThePropertiesOmitsTheToken() {
+        Binder binder = Binder.get(new MockEnvironment().withProperty("zab.token", "secret"));
+
+        assertThat(binder.bindOrCreate("zab", ZabProperties.class).toString()).doesNotContain("secret");
     }
 
     @Test

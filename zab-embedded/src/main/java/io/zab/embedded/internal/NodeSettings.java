@@ -6,6 +6,7 @@ import io.zab.Timeouts;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.OwnId;
 import io.zab.embedded.Standalone;
+import io.zab.embedded.Zab;
 import io.zab.embedded.internal.backup.BackupPlan;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
@@ -19,7 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The checked settings of one node, from which it starts once. The library checks the ranges of their values. */
 public final class NodeSettings {
@@ -51,6 +54,10 @@ public final class NodeSettings {
                         + " is missing. List the servers' client ports as host:port");
             }
         }
+        Stream.of(Key.SERVERS, Key.TOKEN, Key.TOKEN_FILE)
+                .filter(values::has)
+                .forEach(key -> LoggerFactory.getLogger(Zab.class)
+                        .warn("Ignoring {}: it configures a client, but the other settings start a node", key));
         if (standalone) {
             refuseClusterKeys();
         } else {
