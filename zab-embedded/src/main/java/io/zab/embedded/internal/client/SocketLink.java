@@ -38,6 +38,11 @@ record SocketLink(String address, @Nullable FrameSocket socket) implements Link 
     }
 
     @Override
+    public boolean awaitsHandshake() {
+        return socket != null && socket.awaitsHandshake();
+    }
+
+    @Override
     public void close() {
         if (socket != null) {
             socket.close("this side closed the connection");

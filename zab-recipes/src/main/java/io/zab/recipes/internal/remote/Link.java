@@ -28,6 +28,11 @@ public interface Link {
     /** Returns the size of the frames that the network has not accepted yet. */
     long queuedBytes();
 
+    /** Returns whether the link waits for this process to begin its TLS handshake. */
+    default boolean awaitsHandshake() {
+        return false;
+    }
+
     /** Sends what the network accepts at once, and ends the link. */
     void close();
 

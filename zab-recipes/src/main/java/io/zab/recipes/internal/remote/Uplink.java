@@ -25,10 +25,16 @@ final class Uplink {
     private static final int SILENCE_TICKS = TICKS_PER_LEASE / 3;
     private static final int SLOW_DIAL_TICKS = 4;
     private static final int ATTEMPT_TICKS = 2 * TICKS_PER_LEASE;
-    private static final int ATTEMPTS_MAX = 8;
+    private static final int ATTEMPTS_MAX = 10;
 
-    /** So many of the oldest attempts are not dropped for newer ones, because all handshakes may be slow. */
-    private static final int ATTEMPTS_KEPT = 2;
+    /**
+     * So many of the oldest attempts are not dropped for newer ones. All handshakes may be slow, and a balancer may have
+     * sent several in a row to a frozen server.
+     */
+    private static final int ATTEMPTS_KEPT = 6;
+
+    /** A process that is short of CPU for its handshakes gains nothing from further sockets. */
+    private static final int QUEUED_HANDSHAKES_MAX = 2;
 
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -133,7 +139,9 @@ final class Uplink {
     private void dialIfNeeded() {
         // Haste pays only while a lease can be saved, or to skip a dead address at the start.
         boolean hurry = ticks - servedTick <= TICKS_PER_LEASE && (attachments > 0 || attempts.isEmpty());
-        if ((chosen == null || isSilent()) && ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)) {
+        if ((chosen == null || isSilent())
+                && ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)
+                && attempts.stream().filter(each -> each.link.awaitsHandshake()).count() < QUEUED_HANDSHAKES_MAX) {
             dialTick = ticks;
             if (attempts.size() == ATTEMPTS_MAX) {
                 attempts.get(ATTEMPTS_KEPT).drop();

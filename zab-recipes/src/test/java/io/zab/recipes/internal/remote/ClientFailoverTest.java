@@ -50,6 +50,40 @@ class ClientFailoverTest {
                 .containsExactly(1);
     }
 
+    /** Breaks the link, and returns the links that the client opens in half a lease. None of them is answered. */
+    private List<ScriptedClient.Wire> dialUnanswered(boolean awaitsHandshake) {
+        List<ScriptedClient.Wire> dialed = new ArrayList<>();
+        client.server = () -> {
+            client.wire.hold();
+            client.wire.up().awaitsHandshake = awaitsHandshake;
+            dialed.add(client.wire);
+            return cluster.node(3).gateway();
+        };
+        client.wire.reset();
+        cluster.advance(ScriptedCluster.LEASE.dividedBy(2));
+        return dialed;
+    }
+
+    @Test
+    void holdSurvivesTwoLinksToAFrozenServerAndThenASlowHandshake() {
+        ScriptedClient.Wire third = dialUnanswered(false).get(2);
+        third.up().held = false;
+        third.down().held = false;
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void clientPausesDialingWhileItsOwnHandshakesHaveNotBegun() {
+        List<ScriptedClient.Wire> dialed = dialUnanswered(true);
+        assertThat(dialed).hasSize(2);
+
+        client.server = cluster.node(3)::gateway;
+        dialed.get(0).up().awaitsHandshake = false;
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
     @Test
     void idleClientWritesNothingAndReceivesNothingOfItsNeighbours() {
         cluster.await(cluster.zab(1).config().put("key", new byte[100_000]));

@@ -17,6 +17,7 @@ public final class Pipe implements Link {
     /** True: nothing arrives. */
     public boolean held;
 
+    public boolean awaitsHandshake;
     public long deliveredBytes;
     private long queuedBytes;
     private boolean closed;
@@ -48,6 +49,11 @@ public final class Pipe implements Link {
     @Override
     public String address() {
         return address;
+    }
+
+    @Override
+    public boolean awaitsHandshake() {
+        return awaitsHandshake;
     }
 
     public boolean isClosed() {

@@ -8,22 +8,16 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.zab.transport.netty.loop.EventLoops;
 import io.zab.transport.netty.loop.NameLookup;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -34,17 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects to the servers in turn, and to each address of their names. Thread-safe. */
 public final class Dialer implements AutoCloseable {
     private static final EventLoops LOOPS = new EventLoops(1, true);
-
-    /** Handshakes that have begun come first. Computing them on the loop would delay the renewals of other clients. */
-    private static final Deque<Runnable> HANDSHAKE_STEPS = new ConcurrentLinkedDeque<>();
-
-    private static final Executor HANDSHAKES =
-            new ThreadPoolExecutor(0, 1, 50, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "zab-client-handshakes");
-                thread.setDaemon(true);
-                return thread;
-            });
-
+    private static final Handshakes HANDSHAKES = Handshakes.onOwnThreads();
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<InetSocketAddress> servers;
@@ -102,12 +86,14 @@ public final class Dialer implements AutoCloseable {
         private final InetSocketAddress server;
         private final FrameSocket.Listener listener;
         private final FrameSocket socket;
+        private final Executor handshake;
         private volatile @Nullable String problem;
 
         Attempt(InetSocketAddress server, FrameSocket.Listener listener) {
             this.server = server;
             this.listener = listener;
             this.socket = new FrameSocket(channel, this);
+            this.handshake = HANDSHAKES.forSocket(socket::isOpen);
         }
 
         void begin(long round) {
@@ -133,7 +119,8 @@ public final class Dialer implements AutoCloseable {
                 } else if (tls == null) {
                     greet();
                 } else {
-                    compute(HANDSHAKE_STEPS::addLast, this::beginHandshake);
+                    socket.setAwaitsHandshake(true);
+                    handshake.execute(this::tryHandshake);
                 }
             });
         }
@@ -142,33 +129,25 @@ public final class Dialer implements AutoCloseable {
             var unused = channel.writeAndFlush(Greeting.of(Greeting.CLIENT));
         }
 
-        private void compute(Consumer<Runnable> enqueue, Runnable step) {
-            enqueue.accept(() -> {
-                try {
-                    if (socket.isOpen()) {
-                        step.run();
-                    }
-                } catch (RuntimeException e) {
-                    end("TLS has failed: " + e);
-                }
-            });
-            HANDSHAKES.execute(() -> HANDSHAKE_STEPS.removeFirst().run());
+        private void tryHandshake() {
+            try {
+                beginHandshake();
+            } catch (SSLException | RuntimeException e) {
+                end("TLS has failed: " + e);
+            } finally {
+                socket.setAwaitsHandshake(false);
+            }
         }
 
-        private void beginHandshake() {
+        private void beginHandshake() throws SSLException {
             SSLContext trusted = Objects.requireNonNull(tls).get();
             SSLEngine engine = trusted.createSSLEngine(server.getHostString(), server.getPort());
             engine.setUseClientMode(true);
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             engine.setSSLParameters(parameters);
-            SslHandler handler =
-                    FrameSocket.configured(new SslHandler(engine, step -> compute(HANDSHAKE_STEPS::addFirst, step)));
-            try {
-                engine.beginHandshake();
-            } catch (SSLException e) {
-                throw new UncheckedIOException(e);
-            }
+            SslHandler handler = FrameSocket.configured(new SslHandler(engine, handshake));
+            engine.beginHandshake();
             loop.execute(() -> {
                 if (socket.isOpen()) {
                     channel.pipeline().addFirst(handler);

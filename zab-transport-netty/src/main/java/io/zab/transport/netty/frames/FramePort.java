@@ -22,8 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -61,13 +59,7 @@ public final class FramePort implements AutoCloseable {
     private final int pendingMax;
     private final InetSocketAddress address;
     private final AtomicBoolean closed = new AtomicBoolean();
-
-    /** Computes handshakes, so that they never delay a client's renewal. A connection queues one task at a time. */
-    private final ExecutorService handshakes = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "zab-client-handshakes");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Handshakes handshakes = Handshakes.onOwnThreads();
 
     /** By source, oldest first. Confined to the event loop, like the count. */
     private final Map<InetAddress, Set<Pending>> pending = new LinkedHashMap<>();
@@ -145,7 +137,6 @@ public final class FramePort implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             loop.execute(() -> channels.forEach(FrameSocket::closeAtOnce));
             loops.release(System.nanoTime() + CLOSE_NANOS);
-            handshakes.shutdown();
         }
     }
 
@@ -188,13 +179,7 @@ public final class FramePort implements AutoCloseable {
         private SslHandler tlsHandler(SSLContext keys) {
             SSLEngine engine = keys.createSSLEngine();
             engine.setUseClientMode(false);
-            return FrameSocket.configured(new SslHandler(
-                    engine,
-                    task -> handshakes.execute(() -> {
-                        if (channel.isOpen()) {
-                            task.run();
-                        }
-                    })));
+            return FrameSocket.configured(new SslHandler(engine, handshakes.forSocket(socket::isOpen)));
         }
 
         @Override

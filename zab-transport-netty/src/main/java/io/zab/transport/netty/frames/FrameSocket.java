@@ -49,6 +49,7 @@ public final class FrameSocket {
     private final AtomicLong unsent = new AtomicLong();
     private volatile @Nullable String closing;
     private volatile byte @Nullable [] incoming;
+    private volatile boolean awaitsHandshake;
     private volatile int frameBytesMax;
     private volatile LongConsumer onBuffered = bytes -> {};
 
@@ -94,6 +95,15 @@ public final class FrameSocket {
     /** Returns the size of the unsent frames. */
     public long unsentBytes() {
         return unsent.get();
+    }
+
+    /** Returns whether this dialed socket is connected, and waits for this process to begin the TLS handshake. */
+    public boolean awaitsHandshake() {
+        return awaitsHandshake;
+    }
+
+    void setAwaitsHandshake(boolean awaits) {
+        awaitsHandshake = awaits;
     }
 
     boolean isOpen() {
