@@ -312,6 +312,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
                         row -> moveOwnership(row.key(), 0, row.value().current().session()));
     }
 
+    /** Deleting the key of a held lock would admit a second owner, so a purge leaves it to the {@link LockKeySweeper}. */
     @Override
     protected Inventory inventory() {
         return new Inventory(
@@ -320,7 +321,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
                                 key,
                                 history.current().revision(),
                                 bytes,
-                                history.current().session() == 0))
+                                history.current().session() == 0 && LockKey.of(key) == null))
                         .filter(item -> item.bytes() > 0),
                 (key, revision) -> {
                     Version version = current(key);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys in which locks that outlive a session are stored. Mount version 4 lets them use the reserve. */
 enum LockKey {
-    /** The ttl of an HTTP client's lock, in milliseconds. */
+    /** The ttl of an HTTP client's lock, in milliseconds. Only servers write it, and they have no namespace. */
     MARKER(".locks/", "(\\d{3,6})"),
     /** The owner of a ShedLock lock, and its duration from the leader's time of the write. */
     SHEDLOCK("shedlock/locks/", "[0-9a-f-]{36} (P.{3,40})"),
@@ -31,7 +31,7 @@ enum LockKey {
     static @Nullable LockKey of(String key) {
         int start = afterNamespace(key);
         for (LockKey kind : ALL) {
-            if (key.startsWith(kind.prefix, start)
+            if (key.startsWith(kind.prefix, kind == MARKER ? 0 : start)
                     && (kind != SHEDLOCK_CLOCK || key.length() == start + kind.prefix.length())) {
                 return kind;
             }
@@ -44,9 +44,9 @@ enum LockKey {
         return length == 0 ? 0 : length + 1;
     }
 
+    /** Returns the lock that a marker belongs to. */
     String lockName(String key) {
-        int start = afterNamespace(key);
-        return key.substring(0, start) + key.substring(start + prefix.length());
+        return key.substring(prefix.length());
     }
 
     /** Returns null if no lock has written this value. */

@@ -65,11 +65,6 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
                 .filter(item -> item.id() <= seen);
     }
 
-    private boolean isDeletable(Inventory.Item item) {
-        return item.deletable()
-                && !(category == Inventory.Category.SETTINGS && item.name().startsWith(Operations.LOCK_MARKERS));
-    }
-
     /** Describes what {@link #run} would delete now. */
     public Map<String, @Nullable Object> preview(RecipeClient client) {
         long seen = client.callLocked(client.state()::zxid);
@@ -79,7 +74,7 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
         Set<String> examples = new LinkedHashSet<>();
         for (Iterator<Inventory.Item> items = matches(client, seen).iterator(); items.hasNext(); ) {
             Inventory.Item item = items.next();
-            if (!isDeletable(item)) {
+            if (!item.deletable()) {
                 inUse++;
                 continue;
             }
@@ -104,7 +99,7 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
             Run run = new Run(
                     client,
                     category,
-                    matches(client, seen).filter(this::isDeletable).iterator());
+                    matches(client, seen).filter(Inventory.Item::deletable).iterator());
             run.proceed(0);
             return run.result;
         });

@@ -40,6 +40,12 @@ class LockKeySweeperTest {
     }
 
     @Test
+    void keyOfANamespaceIsNeverAMarker() {
+        put("shop:.locks/pid", "4711");
+        assertThat(keysAfter(20)).containsExactly("shop:.locks/pid");
+    }
+
+    @Test
     void lateDeletionSparesALockThatWasTakenAgain() {
         put("shedlock/locks/a", OWNER + "PT1S");
         cluster.node(1).stalled = true;

@@ -80,6 +80,16 @@ class PurgeTest {
     }
 
     @Test
+    void purgeOfANamespaceKeepsItsShedLockLocks() {
+        cluster.await(zab.config().put("shop:shedlock/locks/billing", new byte[1]));
+        cluster.await(zab.config().put("shop:mode", new byte[1]));
+
+        assertThat(purge("settings", "", "shop:")).isEqualTo(1);
+        assertThat(cluster.await(zab.config().get("shop:shedlock/locks/billing")))
+                .isPresent();
+    }
+
+    @Test
     void purgesOfEveryKindFreeAllMemory() {
         long empty = cluster.usedBytes();
         cluster.await(mails.offer("a", OfferOptions.defaults().key("k")));
