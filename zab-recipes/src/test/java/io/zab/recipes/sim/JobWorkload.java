@@ -26,6 +26,8 @@ final class JobWorkload implements RecipeWorkload {
     /** More than monotonic clocks drift apart in a run, and less than any jump. */
     private static final long SLACK_MILLIS = Duration.ofMinutes(30).toMillis();
 
+    private static final int FAILED_LAUNCH_EVERY = 4;
+
     private record Attempt(long occurrence, int number) {}
 
     private final RecipeRun run;
@@ -39,6 +41,7 @@ final class JobWorkload implements RecipeWorkload {
     private final Map<SimNode, JobRun> lastRuns = new HashMap<>();
     private final JobProgress progress;
     private int hangsLeft;
+    private int launches;
     private long highestToken;
     private long claimedToken;
     private boolean settling;
@@ -123,6 +126,11 @@ final class JobWorkload implements RecipeWorkload {
         @Override
         public void launch(JobRun started, Consumer<Throwable> onEnd) {
             end = () -> {};
+            // Faults alone seldom invalidate a run between its claim and its launch.
+            if (run.isLoaded() && ++launches % FAILED_LAUNCH_EVERY == 0) {
+                node.after(0, () -> onEnd.accept(new NotLaunchedException("no thread could be started")));
+                return;
+            }
             // The task's thread may be scheduled late.
             node.after(run.isLoaded() && run.oneIn(4) ? run.upToLeases(0.2) : 0, () -> {
                 if (started.isValid()) {
