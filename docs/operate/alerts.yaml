@@ -77,6 +77,12 @@ groups:
       - alert: ZabQueueBacklog
         expr: max by(zab_cluster, queue) (zab_queue_oldest_age) > 900
         for: 5m
+      # A busy service always has a few messages in flight. Its buffer is stuck if it never shrinks, or stays large.
+      - alert: ZabTemplateBufferStuck
+        expr: (zab_template_pending > 0 and resets(zab_template_pending[2m]) == 0) or zab_template_pending > 1000
+        for: 5m
+      - alert: ZabTemplateMessagesDropped
+        expr: increase(zab_template_dropped_total[30m]) > 0
       - alert: ZabJobFailing
         expr: max by(zab_cluster, name) (zab_jobs_last_failed) == 1
         for: 15m
