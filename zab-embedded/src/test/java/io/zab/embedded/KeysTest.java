@@ -49,6 +49,18 @@ class KeysTest {
     }
 
     @Test
+    void capacityReplacesTheEstimateFromTheHeap() {
+        Properties properties = new Properties();
+        properties.setProperty("zab.standalone", "true");
+        properties.setProperty("zab.data-dir", directory.toString());
+        properties.setProperty("zab.recipes.heap-capacity", "3MB");
+
+        try (Zab zab = Zab.start(properties)) {
+            assertThat(zab.limitBytes()).isEqualTo(3 << 20);
+        }
+    }
+
+    @Test
     void emptySettingsNameEveryMissingKey() {
         assertThatThrownBy(() -> Zab.start(new Properties()))
                 .isInstanceOf(StartException.class)
@@ -87,6 +99,7 @@ class KeysTest {
             zab.startup-timeout=-1s               | zab.startup-timeout is
             zab.timeouts.follower=1ms             | zab.timeouts.follower
             zab.recipes.lease=0                   | zab.recipes.lease is invalid
+            zab.recipes.heap-capacity=256         | zab.recipes.heap-capacity is invalid
             zab.transport.threads=0               | zab.transport.threads is invalid
             zab.outstanding-max.requests=1        | Set both
             """)

@@ -8,12 +8,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of one node's {@link Coordination}. Immutable: each setter returns a changed copy. Nodes may differ. */
 public final class CoordinationOptions {
     private static final Duration LEASE_MAX = Duration.ofDays(1);
+    private static final long CAPACITY_MIN_BYTES = 1 << 20;
 
     private final @Nullable Duration lease;
     private final boolean releaseOnDisconnect;
@@ -21,6 +23,7 @@ public final class CoordinationOptions {
     private final Clock clock;
     private final Application service;
     private final String defaultApplication;
+    private final long capacity;
 
     private CoordinationOptions(
             @Nullable Duration lease,
@@ -28,18 +31,20 @@ public final class CoordinationOptions {
             @Nullable Executor executor,
             Clock clock,
             Application service,
-            String defaultApplication) {
+            String defaultApplication,
+            long capacity) {
         this.lease = lease;
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.executor = executor;
         this.clock = clock;
         this.service = service;
         this.defaultApplication = defaultApplication;
+        this.capacity = capacity;
     }
 
     /** Returns the defaults: a lease of three follower timeouts, no fast release, and callback threads of its own. */
     public static CoordinationOptions defaults() {
-        return new CoordinationOptions(null, false, null, Clock.systemUTC(), Application.UNNAMED, "");
+        return new CoordinationOptions(null, false, null, Clock.systemUTC(), Application.UNNAMED, "", 0);
     }
 
     /**
@@ -52,7 +57,8 @@ public final class CoordinationOptions {
         if (lease.isNegative() || lease.isZero() || lease.compareTo(LEASE_MAX) > 0) {
             throw new IllegalArgumentException("The lease is " + lease + ". Use a positive duration of at most a day");
         }
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, defaultApplication);
+        return new CoordinationOptions(
+                lease, releaseOnDisconnect, executor, clock, service, defaultApplication, capacity);
     }
 
     /** Returns the lease, if one was set. */
@@ -72,7 +78,7 @@ public final class CoordinationOptions {
      * leader cannot tell its end from a broken connection.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
-        return new CoordinationOptions(lease, enabled, executor, clock, service, defaultApplication);
+        return new CoordinationOptions(lease, enabled, executor, clock, service, defaultApplication, capacity);
     }
 
     /** Returns whether fast release is enabled. */
@@ -93,7 +99,8 @@ public final class CoordinationOptions {
                 Objects.requireNonNull(executor, "executor"),
                 clock,
                 service,
-                defaultApplication);
+                defaultApplication,
+                capacity);
     }
 
     /** Returns the executor, if one was set. */
@@ -109,7 +116,8 @@ public final class CoordinationOptions {
                 executor,
                 Objects.requireNonNull(clock, "clock"),
                 service,
-                defaultApplication);
+                defaultApplication,
+                capacity);
     }
 
     /** Returns the wall clock. */
@@ -161,7 +169,7 @@ public final class CoordinationOptions {
      * @throws IllegalArgumentException if the name is longer than {@link Limits#NAME_BYTES}
      */
     public CoordinationOptions defaultApplication(String name) {
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, checked(name));
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, checked(name), capacity);
     }
 
     /** Returns whether the application's name comes from {@link #defaultApplication(String)}. */
@@ -184,8 +192,27 @@ public final class CoordinationOptions {
         return service.formerName();
     }
 
+    /**
+     * Sets how much state this node's heap holds, instead of the estimate from its maximum heap. The cluster refuses data
+     * beyond the smallest capacity of its voters. If the value is too high, the node can run out of memory.
+     *
+     * @throws IllegalArgumentException if it is less than 1 MiB
+     */
+    public CoordinationOptions heapCapacity(long bytes) {
+        if (bytes < CAPACITY_MIN_BYTES) {
+            throw new IllegalArgumentException("The capacity is " + bytes + " bytes. Use at least 1 MiB");
+        }
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, service, defaultApplication, bytes);
+    }
+
+    /** Returns the capacity in bytes, if one was set. */
+    public OptionalLong heapCapacity() {
+        return capacity == 0 ? OptionalLong.empty() : OptionalLong.of(capacity);
+    }
+
     private CoordinationOptions with(Application changed) {
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock, changed, defaultApplication);
+        return new CoordinationOptions(
+                lease, releaseOnDisconnect, executor, clock, changed, defaultApplication, capacity);
     }
 
     private static String checked(String name) {

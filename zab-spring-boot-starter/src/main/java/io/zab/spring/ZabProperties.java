@@ -202,9 +202,12 @@ record ZabProperties(
      *     or 6s in a client.
      * @param releaseOnDisconnect Whether the leader frees this node's holds as soon as its port refuses connections.
      *     Enable it only if your resources check fencing tokens.
+     * @param heapCapacity State that this node's heap holds. The default is an estimate from the maximum heap.
      */
     record Recipes(
-            @Nullable Duration lease, @DefaultValue("false") boolean releaseOnDisconnect) {}
+            @Nullable Duration lease,
+            @DefaultValue("false") boolean releaseOnDisconnect,
+            @Nullable DataSize heapCapacity) {}
 
     /**
      * The options of ZabTemplate.

@@ -70,6 +70,7 @@ public enum Key {
     NAMESPACE("namespace", "", "", ZAB, SPRING),
     APPLICATION("application", "", "", ZAB, SPRING),
     FORMER_APPLICATION("former-application", "", "", ZAB, SPRING),
+    HEAP_CAPACITY("recipes.heap-capacity", "heapCapacity", "", ZAB, SPRING, NODE),
     LEASE("recipes.lease", "lease", "--lease", ZAB, SPRING, NODE),
     RELEASE_ON_DISCONNECT("recipes.release-on-disconnect", "releaseOnDisconnect", "--fast-release", ZAB, SPRING, NODE),
     QUEUES("queues", "", "", SPRING),

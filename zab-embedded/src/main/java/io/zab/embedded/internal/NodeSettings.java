@@ -347,6 +347,7 @@ public final class NodeSettings {
                 values::text,
                 values.isDefault(Key.APPLICATION) ? options::defaultApplication : options::application);
         options = with(options, values, Key.FORMER_APPLICATION, values::text, options::formerApplication);
+        options = with(options, values, Key.HEAP_CAPACITY, values::bytes, options::heapCapacity);
         return with(options, values, Key.LEASE, values::duration, options::lease);
     }
 

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -139,6 +140,11 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public long heapBytes() {
         return HEAP_BYTES;
+    }
+
+    @Override
+    public OptionalLong heapCapacity() {
+        return options.heapCapacity();
     }
 
     @Override

@@ -57,7 +57,8 @@ final class BudgetWorkload implements RecipeWorkload {
             long used = state.usage().of(namespace);
             if (used > before.getOrDefault(namespace, 0L)) {
                 Long quota = budget.quotaOf(namespace);
-                long limit = Math.min(budget.configured(), budget.smallestHeap().capacity());
+                long limit =
+                        Math.min(budget.configured(), budget.smallestHeap().capacity() - Math.min(0, state.overhead()));
                 run.check(
                         (quota == null || used <= quota) && (state.usedBytes() <= limit || used <= limit / 16),
                         "GrowthWithinLimits",

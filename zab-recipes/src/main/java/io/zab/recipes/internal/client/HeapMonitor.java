@@ -46,7 +46,8 @@ public final class HeapMonitor implements StateListener {
 
     private long capacity() {
         long heap = Math.min(client.host().heapBytes(), Budget.BYTES_MAX);
-        return Math.max(heap / 8, (heap - BASE_BYTES) / 4 * 3);
+        long estimate = Math.max(heap / 8, (heap - BASE_BYTES) / 4 * 3);
+        return Math.min(client.host().heapCapacity().orElse(estimate), Budget.BYTES_MAX);
     }
 
     private Heap own() {

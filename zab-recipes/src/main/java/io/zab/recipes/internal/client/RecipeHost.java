@@ -6,6 +6,7 @@ import io.zab.Timeouts;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.view.Views;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -43,6 +44,11 @@ public interface RecipeHost extends Platform {
     /** Returns the maximum heap; {@link Long#MAX_VALUE} if it has no limit. Any thread. */
     default long heapBytes() {
         return Long.MAX_VALUE;
+    }
+
+    /** Returns the state that the heap holds, if the user has set that. */
+    default OptionalLong heapCapacity() {
+        return OptionalLong.empty();
     }
 
     /** Returns the views of a client; null on a node. */

@@ -30,6 +30,8 @@ public final class CounterState extends RecipeState<CounterState.Command> {
 
     public CounterState(ReplicatedState state) {
         super(state, 6, Codec.records(Command.class));
+        // A counter has no index entries, and its charge is fixed by mount version 1.
+        state.addOverhead(counters, -Table.ROW_BYTES / 2);
     }
 
     public long valueOf(String name) {

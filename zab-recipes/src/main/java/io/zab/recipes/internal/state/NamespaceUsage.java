@@ -48,6 +48,11 @@ public final class NamespaceUsage {
         return Collections.unmodifiableMap(bytes);
     }
 
+    /** Returns the heap of this index, which is large if each name has an id before a colon. */
+    long indexBytes() {
+        return (long) bytes.size() * Table.ROW_BYTES / 2;
+    }
+
     long total() {
         return total;
     }

@@ -268,14 +268,14 @@ public final class ReplicatedState {
 
     /** Returns the heap that the charges miss. It counts against a heap, but not against the budget. */
     public long overhead() {
-        long bytes = usage.padding();
+        long bytes = usage.padding() + usage.indexBytes();
         for (LongSupplier table : overheads) {
             bytes += table.getAsLong();
         }
         return bytes;
     }
 
-    /** Counts the heap that each row of a table, or its index, takes beyond its charge. */
+    /** Counts the heap that each row of a table, or its index, takes beyond its charge; negative if it takes less. */
     public void addOverhead(Section table, long rowBytes) {
         overheads.add(() -> rowBytes * table.size());
     }

@@ -133,6 +133,15 @@ class BudgetTest {
     }
 
     @Test
+    void heapHoldsMoreCountersThanTheirChargesSuggest() {
+        startWithHeap(2, MIB / 2);
+        while (keys < 1000 && fits(zab.counter("visits/" + keys).addAndGet(1))) {
+            keys++;
+        }
+        assertThat(keys).isBetween(300, 500);
+    }
+
+    @Test
     void keyValueStoreAndRecipesShareAHeap() {
         startWithHeap(2, 16 * MIB);
         cluster.zab(2).client().heap().shareWithStore(() -> MIB);
