@@ -83,6 +83,7 @@ class ZookeeperServeTest {
     }
 
     @Test
+    @Tag("long")
     void ensembleGrowsToItsListAfterARestore() throws Exception {
         shell.start(serve(4), "accepts ZooKeeper clients");
         create(4, "/saved");
@@ -186,6 +187,7 @@ class ZookeeperServeTest {
     }
 
     @Test
+    @Tag("long")
     void backupAndSalvageRestoreTheTree() throws Exception {
         shell.start(serve(1) + " --http 8081", "http://");
         create(1, "/saved");
