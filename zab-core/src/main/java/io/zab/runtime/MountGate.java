@@ -143,7 +143,7 @@ final class MountGate {
 
     /** A hold may last for days, and a waiting proposal would delay those that the active version can apply. */
     private boolean refuseIfHeldBack(PendingProposal proposal, NodeEffects effects) {
-        String hold = control.describeHold(proposal.mount());
+        String hold = standing == Standing.UNCHECKED ? null : control.describeHold(proposal.mount());
         if (hold == null || control.activeVersion(proposal.mount()) == 0 || isActive(proposal)) {
             return false;
         }
