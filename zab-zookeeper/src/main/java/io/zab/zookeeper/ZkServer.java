@@ -91,7 +91,8 @@ public final class ZkServer {
     }
 
     /**
-     * Waits until the node has a leader, its mounts are active and its import, if any, has finished.
+     * Waits until the node has a leader, its mounts are active and its import, if any, has finished. Without an import,
+     * it also returns on a node that is {@linkplain io.zab.ClusterAdmin#suspendedReason out of service}.
      *
      * @throws TimeoutException with the reason, if that takes longer
      * @throws ZabException if the import failed. The server then admits no client

@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 /** The mount of a {@link ZkServer}. It starts and stops the server with the node, and feeds it the applied records. */
 public final class ZkMount implements MountListener, SizedState, TypedStateMachine<ByteBuffer, ErrorCode> {
     private static final int MOUNT_ID = 257;
+    private static final Duration SUSPENSION_POLL = Duration.ofMillis(100);
 
     /** Passes records through undecoded, so that the state machine can ignore a malformed one instead of stopping. */
     private static final Codec<ByteBuffer> RAW = new Codec<>() {
@@ -289,9 +290,7 @@ public final class ZkMount implements MountListener, SizedState, TypedStateMachi
                     "No node has been started with this ZkServer. Pass mount() to ZabNodeBuilder.mount, then call start()");
         }
         long began = System.nanoTime();
-        if (started.node().admin().suspendedReason() == null) {
-            started.node().awaitReady(timeout);
-        }
+        awaitReadyOrSuspended(started, timeout);
         // The pending version of another mount must not delay a tree that serves.
         if (started.activeVersion() == 0) {
             Duration left = timeout.minusNanos(System.nanoTime() - began);
@@ -300,6 +299,25 @@ public final class ZkMount implements MountListener, SizedState, TypedStateMachi
         Importer importing = importer;
         if (importing != null) {
             importing.await(timeout.minusNanos(System.nanoTime() - began));
+        }
+    }
+
+    /** The comparison at a start may suspend the node. The start must then finish, because only a running node can be repaired. */
+    private static void awaitReadyOrSuspended(MountHost started, Duration timeout)
+            throws TimeoutException, InterruptedException {
+        long began = System.nanoTime();
+        while (!started.isSuspended()) {
+            Duration left = timeout.minusNanos(System.nanoTime() - began);
+            boolean last = left.compareTo(SUSPENSION_POLL) <= 0;
+            try {
+                started.node().awaitReady(last ? left : SUSPENSION_POLL);
+                return;
+            } catch (TimeoutException e) {
+                String reason = started.node().status().notReadyReason();
+                if (last && reason != null) {
+                    throw new TimeoutException("The node is not ready after " + timeout.toMillis() + " ms: " + reason);
+                }
+            }
         }
     }
 
