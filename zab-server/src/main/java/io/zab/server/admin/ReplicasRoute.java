@@ -16,6 +16,7 @@ import io.zab.server.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +46,9 @@ public final class ReplicasRoute implements RouteTable {
     }
 
     private CompletableFuture<Response> snapshot(Request request) {
-        return new ClusterOperations(node, request.actor())
-                .snapshot(request.timeout())
-                .thenApply(zxid -> Response.json(200, Json.object("zxid", zxid)))
-                .exceptionally(ReplicasRoute::failure);
+        return respond(
+                () -> new ClusterOperations(node, request.actor()).snapshot(request.timeout()),
+                zxid -> Json.object("zxid", zxid));
     }
 
     private static Response failure(Throwable thrown) {
@@ -71,10 +71,15 @@ public final class ReplicasRoute implements RouteTable {
     }
 
     private static CompletableFuture<Response> respond(Supplier<CompletableFuture<Compared>> operation) {
+        return respond(operation, compared -> json(compared.result(), compared.summary()));
+    }
+
+    private static <T> CompletableFuture<Response> respond(
+            Supplier<CompletableFuture<T>> operation, Function<T, Map<String, @Nullable Object>> body) {
         try {
             return operation
                     .get()
-                    .thenApply(compared -> Response.json(200, json(compared.result(), compared.summary())))
+                    .thenApply(result -> Response.json(200, body.apply(result)))
                     .exceptionally(ReplicasRoute::failure);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));

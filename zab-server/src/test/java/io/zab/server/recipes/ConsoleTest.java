@@ -166,6 +166,12 @@ class ConsoleTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"/backup", "/leader", "/upgrade/finish", "/replicas/compare", "/replicas/snapshot"})
+    void actionWithAnInvalidTimeoutIsRefused(String path) throws Exception {
+        assertThat(cluster.send(1, "POST " + path + "?timeout=5s", "").status()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"PUT /kv/a", "POST /queues/a", "POST /jobs/a/pause", "POST /console/set?name=a&seen=0"})
     void writeFromAnotherSiteIsRefused(String request) throws Exception {
         try (RawClient client = new RawClient(cluster.url(1).getPort())) {
