@@ -47,6 +47,12 @@ final class ApplyHealth {
         return priority != before;
     }
 
+    /** Lowers the priority as after a stall. */
+    void avoidLeadership() {
+        lastStalledAt = context.protocolNanos;
+        priority = Math.min(priority, RECOVERED);
+    }
+
     int priority() {
         return priority;
     }

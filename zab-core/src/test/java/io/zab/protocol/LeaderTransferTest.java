@@ -10,12 +10,14 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Zxid;
+import io.zab.message.Credentials;
 import io.zab.message.Message;
 import io.zab.message.PeerState;
 import io.zab.message.Place;
 import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
 import io.zab.message.StoreOp;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -334,6 +336,25 @@ class LeaderTransferTest {
         peer.pass(30, 1, 2);
         assertThat(peer.peer.hasLeft()).isTrue();
         assertThat(peer.marks).contains(Mark.LEFT_TO_A_SUCCESSOR);
+    }
+
+    @Test
+    void closingLeaderIsNoTargetForItsSuspendedSuccessor() {
+        for (int id : new int[] {1, 2}) {
+            Credentials blocked = new Credentials(last(), ApplyHealth.BLOCKED, PeerId.of(id));
+            peer.receive(
+                    id,
+                    new Message.Notify(
+                            PeerState.FOLLOWING, blocked, null, false, new TreeSet<>(), PeerId.of(3), 2, Place.NONE));
+        }
+        peer.sent.clear();
+        peer.peer.leave();
+        peer.peer.applyStalled(0);
+        peer.round(1);
+        assertThat(peer.sentTo(2, Message.HandOver.class)).hasSize(1);
+        assertThat(peer.sentTo(2, Message.Notify.class))
+                .extracting(notify -> notify.own().priority())
+                .containsOnly(ApplyHealth.RECOVERED);
     }
 
     /** The first successor did not last, and this peer was elected again. */
