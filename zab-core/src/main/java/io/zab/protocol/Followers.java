@@ -190,11 +190,14 @@ final class Followers {
 
     // ---- fitness
 
-    /** Records a heartbeat's reply, which is late if a quorum replies much faster. */
+    /** Records a heartbeat's reply, which is late if a quorum replies or writes much faster. */
     void timeReply(FollowerProgress session, long heartbeat) {
-        if (session.roundTrips.onReply(heartbeat, context.protocolNanos)) {
+        if (session.roundTrips.onReply(heartbeat, session.diskWaitNanos, context.protocolNanos)) {
             session.roundTrips.classify(
-                    areQuorum(other -> session.roundTrips.isMuchSlowerThan(other.roundTrips)),
+                    areQuorum(other -> session.roundTrips.isMuchSlowerThan(other.roundTrips)
+                            || session.roundTrips.hasMuchSlowerDiskThan(
+                                    other.roundTrips,
+                                    other == own ? context.diskWaitNanos() : other.diskWaitPeakNanos)),
                     context.protocolNanos,
                     context.settings.timings().leaderTimeout().toNanos());
         }

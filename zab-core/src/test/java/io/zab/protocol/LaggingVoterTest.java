@@ -25,6 +25,7 @@ class LaggingVoterTest {
             new PeerSettings.Limits(1000, 1 << 20, WINDOW, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 100, 10, 1_000_000);
 
     private final OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), LIMITS);
+    private final long[] diskMillis = new long[3];
     private long sequence;
 
     private void letPeerTwoLag() {
@@ -85,7 +86,10 @@ class LaggingVoterTest {
                     .orElse(0));
             for (int peer = 1; peer <= 2; peer++) {
                 if (step >= delays[peer] / 10) {
-                    leader.receive(peer, new Message.HeartbeatAck(peer, 2, newest.get(step - delays[peer] / 10), 0));
+                    leader.receive(
+                            peer,
+                            new Message.HeartbeatAck(
+                                    peer, 2, newest.get(step - delays[peer] / 10), diskMillis[peer] * 1_000_000));
                 }
             }
         }
@@ -96,6 +100,17 @@ class LaggingVoterTest {
     void laggingVoterSlowsTheLeaderOnlyIfItIsAboutAsNearAsTheQuorum(int quorumMillis, int ownMillis, int batches) {
         letPeerTwoLag();
         reply(quorumMillis, ownMillis, 2500);
+        assertThat(offer(20)).isEqualTo(batches);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 300, 2500, 20", "2, 300, 400, 3", "0, 40, 2500, 3", "75, 300, 2500, 3"})
+    void nearVoterStopsSlowingTheLeaderIfItsDiskStaysTooSlowToCatchUp(
+            int quorumMillis, int ownMillis, int forMillis, int batches) {
+        letPeerTwoLag();
+        diskMillis[1] = quorumMillis;
+        diskMillis[2] = ownMillis;
+        reply(0, 0, forMillis);
         assertThat(offer(20)).isEqualTo(batches);
     }
 
