@@ -76,6 +76,11 @@ final class Activations {
         return held.getOrDefault(mount, automatic.describeMissing(mount, version));
     }
 
+    /** Whether every running observer has had the time to connect to this process. */
+    boolean haveObserversReconnected(long now) {
+        return now - reconnectedAtNanos >= 0;
+    }
+
     boolean hasRegistered(PeerId peer) {
         return registered.get(peer.value());
     }
@@ -169,7 +174,7 @@ final class Activations {
         if (record.announcement()) {
             boolean asks = leads && !members.observers().isEmpty();
             effects.announce(asks ? new Announcement.Request(record.mount()) : new Announcement.Runs(record.mount()));
-        } else if (leads && (now - reconnectedAtNanos >= 0 || includesAllRegistered(members))) {
+        } else if (leads && (haveObserversReconnected(now) || includesAllRegistered(members))) {
             effects.activate(record.mount());
         }
     }

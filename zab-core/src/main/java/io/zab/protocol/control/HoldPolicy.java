@@ -5,6 +5,7 @@ import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists this voter's pending {@link UpgradeStep}s, and decides which of them it holds back (rules C8 and C9). */
@@ -39,6 +40,23 @@ final class HoldPolicy {
         return problem;
     }
 
+    /** Halts the rollout of a payload limit that locks observers out. It must decide before the node first reports ready. */
+    void checkReadiness(PeerMembers members, int payloadBytes, long now) {
+        // After a complete rollout, a problem would take every voter out of service.
+        boolean rollingOut = settings.requestedPayloadBytes() > payloadBytes
+                && holds(true)
+                && !members.observers().contains(settings.self())
+                && members.voters().stream().anyMatch(voter -> links.to(voter) != null && requestsLess(voter));
+        String text = rollingOut ? describeShortage(members) : null;
+        if (rollingOut
+                && text == null
+                && !activations.haveObserversReconnected(now)
+                && pastObservers(members).count() > capacity(members)) {
+            text = "waiting for the observers to connect, because the higher payload limit may leave them no memory";
+        }
+        problem = text;
+    }
+
     /** Call it only while the node is ready. {@code finishing} is whether an operator is finishing the upgrade. */
     List<UpgradeStep> steps(PeerMembers members, int payloadBytes, boolean finishing) {
         if (founded == null) {
@@ -52,8 +70,6 @@ final class HoldPolicy {
         boolean votes = !members.observers().contains(settings.self());
         if (votes && settings.requestedPayloadBytes() > payloadBytes) {
             addPayloadStep(steps, members, finishing);
-        } else {
-            problem = null;
         }
         for (ControlSettings.Mounted mount : settings.mounts()) {
             if (votes && active(mount) < mount.own().version()) {
@@ -83,23 +99,10 @@ final class HoldPolicy {
         String name = "the payload limit of " + bytes + " bytes";
         List<PeerId> behind =
                 members.voters().stream().filter(this::requestsLess).toList();
-        int capacity = Math.max(
-                0,
-                settings.followersMax()
-                        - PeerSettings.NEW_VOTERS_RESERVE
-                        - (members.voters().size() - 1));
-        long observers =
-                members.observers().stream().filter(activations::hasRegistered).count();
-        if (observers > capacity && holds(true)) {
-            String text = name + " leaves voter " + settings.self() + " memory for " + capacity + " of " + observers
-                    + " observers. Increase its heap or memory budget, or undo the higher limit";
-            steps.add(new UpgradeStep(UpgradeStep.PAYLOAD, bytes, true, text));
-            // This halts a rollout. After a complete one, it would take every voter out of service.
-            problem = behind.stream().anyMatch(voter -> links.to(voter) != null) ? text : null;
-            return;
-        }
-        problem = null;
-        if (!finishing && holds(capacity == 0 && hasHadObservers(members))) {
+        String shortage = describeShortage(members);
+        if (shortage != null && holds(true)) {
+            steps.add(new UpgradeStep(UpgradeStep.PAYLOAD, bytes, true, shortage));
+        } else if (!finishing && holds(capacity(members) == 0 && hasHadObservers(members))) {
             steps.add(held(UpgradeStep.PAYLOAD, bytes, name, "it leaves no memory for observers"));
         } else if (behind.isEmpty() || holdsAll()) {
             // Without the setting, servers and embedded voters may differ for good, which is no upgrade.
@@ -108,6 +111,22 @@ final class HoldPolicy {
                     : "voters " + behind + " are down or set a lower one";
             steps.add(new UpgradeStep(UpgradeStep.PAYLOAD, bytes, false, name + " does not apply yet: " + obstacle));
         }
+    }
+
+    /** Returns how many observers this voter can lead. */
+    private int capacity(PeerMembers members) {
+        int others = members.voters().size() - 1;
+        return Math.max(0, settings.followersMax() - PeerSettings.NEW_VOTERS_RESERVE - others);
+    }
+
+    private @Nullable String describeShortage(PeerMembers members) {
+        long observers =
+                members.observers().stream().filter(activations::hasRegistered).count();
+        return observers <= capacity(members)
+                ? null
+                : "the payload limit of " + settings.requestedPayloadBytes() + " bytes leaves voter " + settings.self()
+                        + " memory for " + capacity(members) + " of " + observers
+                        + " observers. Increase its heap or memory budget, or undo the higher limit";
     }
 
     private UpgradeStep held(int mount, int target, String name, String defaultReason) {
@@ -126,14 +145,18 @@ final class HoldPolicy {
                 && (link == null || link.payloadRequest < settings.requestedPayloadBytes());
     }
 
-    /** Only listening nodes announce a kind, which tells a removed voter from an observer. */
     private boolean hasHadObservers(PeerMembers members) {
-        return settings.level() > 1
-                && activations
-                        .registered()
-                        .anyMatch(peer -> !members.voters().contains(peer)
-                                && !settings.listed().contains(peer)
-                                && machine.kindOf(peer) == null);
+        return pastObservers(members).findAny().isPresent();
+    }
+
+    /** Only listening nodes announce a kind, which tells a removed voter from an observer. */
+    private Stream<PeerId> pastObservers(PeerMembers members) {
+        return activations
+                .registered()
+                .filter(peer -> settings.level() > 1
+                        && !members.voters().contains(peer)
+                        && !settings.listed().contains(peer)
+                        && machine.kindOf(peer) == null);
     }
 
     private boolean holds(boolean byDefault) {

@@ -161,7 +161,8 @@ final class MountActivation {
                 .toList();
         if (missing.isEmpty() && !behind.isEmpty()) {
             return "version " + version + " of " + mount.own.label() + " is not active yet: observers " + behind
-                    + " have not announced it, and might stop. Upgrade their application and zab, or stop them";
+                    + " have not announced it, and might stop. Upgrade their application and zab, or stop them."
+                    + " An observer that is not ready cannot announce it, and its status says why";
         }
         return "version " + version + " of " + mount.own.label() + " is not active yet: "
                 + (missing.isEmpty()

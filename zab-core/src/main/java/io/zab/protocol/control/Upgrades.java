@@ -85,6 +85,9 @@ final class Upgrades {
 
     /** Call it in each round, before the activations advance. */
     void advance(PeerStatus status, int clusterPayloadBytes, long now) {
+        if (now - checkAt >= 0) {
+            policy.checkReadiness(status.members(), clusterPayloadBytes, now);
+        }
         if (!status.ready()) {
             recheck(now);
             requests.removeIf(
