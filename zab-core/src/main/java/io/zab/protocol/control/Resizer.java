@@ -33,6 +33,9 @@ final class Resizer {
     private final NoteLinks links;
     private final ControlEffects effects;
 
+    /** The list with which half of the voters or fewer are removing this node. */
+    private @Nullable Set<PeerId> shortList;
+
     private long nowNanos;
     private @Nullable Long startNanos;
     private @Nullable Long attemptNanos;
@@ -60,12 +63,16 @@ final class Resizer {
         NoteLinks.Link link = links.to(from);
         if (link != null && link.number == number) {
             link.editReceived = note.open();
+            if (note.open() && !link.listed.contains(self)) {
+                shortList = link.listed;
+            }
         }
     }
 
     /** @param ready whether the node has caught up; before that, it passes through old configurations */
     void update(PeerMembers members, boolean ready, long now) {
         if (history.state() == State.SETTLED) {
+            checkRemoval(members, ready);
             return;
         }
         nowNanos = now;
@@ -90,15 +97,14 @@ final class Resizer {
                                     + " are removed. If their data is lost, salvage this node's directory");
         } else if (edited ? history.isSupersededBy(voters) : gone.isEmpty()) {
             effects.storeList(history.settle());
-            announce(false);
+            announce(listed, false);
             report(voters, null);
-        } else if (edited && isMinority(voters)) {
-            report(
-                    voters,
-                    "The quorum still counts " + omitted + ", because an edit never removes half of the voters or more."
-                            + " Correct the list if it is outdated. Otherwise remove them with a voter change, or in smaller edits");
         } else if (edited && followsList) {
-            announce(true);
+            announce(listed, true);
+            // Two voters have no fault tolerance to lose.
+            if (voters.size() > 2 && 2 * listed.size() <= voters.size()) {
+                announce(voters, true);
+            }
             follow(voters);
             report(voters, refusals > REFUSALS_TOLERATED ? "They cannot be changed: " + refusal : null);
         } else {
@@ -111,13 +117,27 @@ final class Resizer {
         }
     }
 
-    /** A list this short may be outdated, and needs no other node's consent. Two voters have no fault tolerance to lose. */
-    private boolean isMinority(Set<PeerId> voters) {
-        return followsList && voters.size() > 2 && 2 * listed.size() <= voters.size();
+    /** An outdated list looks like an intended edit. But after an intended one, the operator stops the removed nodes (rule C10). */
+    private void checkRemoval(PeerMembers members, boolean ready) {
+        boolean current = ready && members.pendingVoters().isEmpty();
+        if (current && members.voters().equals(shortList)) {
+            shortList = null;
+            effects.storeList(history.markRemoved(members.voters()));
+        } else if (current && history.removedBy() != null && members.voters().contains(self)) {
+            effects.storeList(history.settle());
+            problem = null;
+        }
+        if (history.removedBy() != null && problem == null) {
+            String text = "this node no longer votes, because peers " + history.removedBy()
+                    + " started with only themselves in peers(...). If that was intended, stop this node."
+                    + " Otherwise restart them with the list " + listed + ", or add this node with a voter change";
+            effects.warn(text);
+            problem = text;
+        }
     }
 
-    private void announce(boolean edited) {
-        for (PeerId peer : listed) {
+    private void announce(Set<PeerId> peers, boolean edited) {
+        for (PeerId peer : peers) {
             NoteLinks.Link link = links.to(peer);
             if (link != null && link.editSent != edited) {
                 link.editSent = edited;

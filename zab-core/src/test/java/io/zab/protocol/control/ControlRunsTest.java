@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Checks rules C1 to C6, C8 and C10 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
+/** Checks rules C1 to C6 and C8 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
 class ControlRunsTest {
     /** The only node whose state is ever corrupt, so that every majority is correct. */
     private static final PeerId FRAGILE = PeerId.of(3);
@@ -104,7 +104,7 @@ class ControlRunsTest {
         cluster.restart(
                 id,
                 cluster.fault(20) ? cluster.random.nextInt(ModelNode.NEWEST + 1) : release,
-                cluster.fault(10) ? anyList() : cluster.fault(5) ? ResizerTest.ids(id.value()) : list);
+                cluster.fault(10) ? anyList() : list);
     }
 
     private PeerId anyId() {

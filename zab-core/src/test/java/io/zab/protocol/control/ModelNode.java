@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3, C8 and C10 on its effects. */
+/** One process in a {@link ModelCluster}. It drives {@link Control}, and checks rules C1 to C3 and C8 on its effects. */
 final class ModelNode extends IgnoredEffects implements MachineView {
     static final int MOUNT = 1;
 
@@ -273,9 +273,6 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         assertThat(directory.votersAtEdit)
                 .as("rule C3: the voters when node %s was edited", id)
                 .isEqualTo(cluster.voters);
-        assertThat(2 * listed.size())
-                .as("rule C10: twice the length of node %s's list", id)
-                .isGreaterThan(cluster.voters.size());
         change(change, deadlineNanos, answer);
     }
 

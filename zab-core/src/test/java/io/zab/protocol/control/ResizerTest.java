@@ -75,28 +75,43 @@ class ResizerTest extends IgnoredEffects {
     }
 
     @Test
-    void listOfHalfTheVotersOrFewerChangesNothingAndFailsReadinessAtOnce() {
-        for (SortedSet<PeerId> voters : List.of(THREE, ids(1, 2, 3, 4), FIVE)) {
-            start(voters, voters);
-            start(voters.equals(THREE) ? ids(1) : ids(1, 2), voters);
-            run(voters, 1);
+    void oneEditShrinksThreeVotersToOneAndInformsTheRemovedNodes() {
+        start(THREE, THREE);
+        start(ids(1), THREE);
+        link(2, THREE, false);
+        link(3, THREE, false);
+        run(THREE, 1);
 
-            assertThat(requests).isEmpty();
-            assertThat(resizer.problem()).contains("Correct the list");
-        }
+        assertThat(requests).containsExactly(VoterChange.create().remove(2, 3));
+        assertThat(notes).map(HexFormat.of()::formatHex).containsExactly("2001", "2001");
+        assertThat(resizer.problem()).isNull();
     }
 
     @Test
-    void twoEditsShrinkThreeVotersToOne() {
+    void nodeThatAShortListRemovedIsUnreadyAcrossRestartsUntilItVotesAgain() {
         start(THREE, THREE);
-        start(ids(1, 2), THREE);
+        link(2, ids(2), true);
         run(THREE, 1);
-        start(ids(1), ids(1, 2));
-        run(ids(1, 2), 1);
+        assertThat(resizer.problem()).isNull();
 
-        assertThat(requests)
-                .containsExactly(
-                        VoterChange.create().remove(3), VoterChange.create().remove(2));
+        run(ids(2), 1);
+        assertThat(resizer.problem()).contains("no longer votes", "peers [2]");
+        start(THREE, ids(2));
+        run(ids(2), 1);
+        assertThat(resizer.problem()).contains("no longer votes");
+
+        run(THREE, 1);
+        assertThat(resizer.problem()).isNull();
+        assertListAsksForNothing(THREE, ids(2));
+    }
+
+    @Test
+    void nodeThatAnOperatorRemovedStaysReady() {
+        start(THREE, THREE);
+        link(2, ids(2), false);
+        run(THREE, 1);
+        run(ids(2), 1);
+        assertThat(resizer.problem()).isNull();
     }
 
     @Test

@@ -229,7 +229,7 @@ public final class ZookeeperNode implements AutoCloseable {
             throw new StartException(
                     "The data directory belongs to a cluster with the voters " + e.voters()
                             + ", so this server cannot run standalone. List them as server.N. To shrink to this server,"
-                            + " first shrink to two. Then list only it, set standaloneEnabled=false, and keep the other running until it is removed",
+                            + " list only it, set standaloneEnabled=false, and keep the others running until they are removed",
                     e);
         } catch (StartException e) {
             throw config.links.explain(e);

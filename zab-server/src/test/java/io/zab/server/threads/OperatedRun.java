@@ -93,7 +93,10 @@ final class OperatedRun extends ThreadedRun {
             case COMPARE -> repairs.compare(any);
             case REPAIR -> repairs.repair(any, choices.nextBoolean());
             case RESIZE -> resizes.resize(voter, choices);
-            case STALE_LIST -> resizes.startWithStaleList(voter, choices);
+            case STALE_LIST -> {
+                repairs.repairWrongNode(); // A node that is out of service cannot become a voter again.
+                resizes.startWithStaleList(voter, choices);
+            }
             case REPLACE_DISK -> replaceDisk(withDisk);
             case OBSERVER -> replaceObserver(observer, choices);
             case CLIENT -> services.deploy(operation.node());

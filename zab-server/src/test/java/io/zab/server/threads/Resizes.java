@@ -82,15 +82,19 @@ final class Resizes {
     void startWithStaleList(int id, SplittableRandom choices) {
         run.serve();
         int other = run.correctVoterOtherThan(id);
-        BooleanSupplier shrunk = () ->
-                run.isReady(other) && run.node(other).admin().members().voters().size() == 1;
+        BooleanSupplier shrunk = () -> run.node(other).status().ready()
+                && run.node(other).admin().members().voters().size() == 1;
+        List<Integer> omitted =
+                run.deployment.voters.stream().filter(voter -> voter != id).toList();
         run.deployment.peerLists.put(id, List.of(id));
         run.restart(id);
         run.loadUntil(Duration.ofSeconds(10), shrunk, choices);
-        run.order.check(
-                !shrunk.getAsBoolean(), "FaultToleranceIsKept", "the list of node %d removed the other voters", id);
+        run.supervise(
+                "NoLossOfVotersGoesUnnoticed",
+                () -> !shrunk.getAsBoolean() || !omitted.stream().allMatch(run::isReady));
         run.deployment.peerLists.remove(id);
         run.restart(id);
+        request(id, omitted, List.of());
         awaitVoters();
     }
 }
