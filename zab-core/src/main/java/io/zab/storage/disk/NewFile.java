@@ -53,7 +53,7 @@ public final class NewFile implements AutoCloseable {
                 : PID_SPACE + tenDigits(ProcessHandle.current().pid());
         Path temporary = Files.createTempFile(directory, ".zab-backup-" + writer, ".tmp");
         // A network file system stamps its files by its own clock.
-        deleteAbandoned(directory, temporary.toFile().lastModified());
+        deleteAbandoned(directory, Files.getLastModifiedTime(temporary).toMillis());
         return new NewFile(target, directory, temporary);
     }
 
