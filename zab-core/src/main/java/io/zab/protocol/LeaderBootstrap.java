@@ -57,7 +57,8 @@ final class LeaderBootstrap {
     Transition check() {
         String obstacle = obstacle(context);
         if (obstacle != null) {
-            return reject(obstacle);
+            // The obstacle itself bars another attempt. A suspension would outlast it, because it tracks only voters.
+            return Transition.look(context, Reason.FORMING_REFUSED, obstacle);
         }
         // An adoption may have truncated the seal that let observers join.
         for (FollowerProgress session : followers.copy()) {

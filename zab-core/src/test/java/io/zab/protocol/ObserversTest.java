@@ -173,6 +173,24 @@ class ObserversTest {
         cluster.runUntil(cluster::allReady);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void founderBootstrapsOnceTheObserverThatInterruptedItHasLeft(boolean listens) {
+        Node observer = observer(40, listens);
+        write(observer, "the only copy");
+        List.of(1, 2, 3, 40).forEach(cluster::stop);
+        cluster.disksPaused = true;
+        Node founder = cluster.start(1, 1);
+        cluster.runUntil(() -> founder.reasons.contains(Reason.ELECTED));
+        cluster.restart(observer);
+        cluster.disksPaused = false;
+        cluster.runRounds(3000);
+        assertThat(founder.reasons).containsOnlyOnce(Reason.ELECTED).endsWith(Reason.FORMING_REFUSED);
+
+        cluster.stop(40);
+        cluster.runUntil(cluster::allReady);
+    }
+
     @Test
     void bootstrapLeavesOutEmptyObservers() {
         LocalCluster fresh = new LocalCluster(3, 2);
