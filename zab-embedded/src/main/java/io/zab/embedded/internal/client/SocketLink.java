@@ -38,8 +38,8 @@ record SocketLink(String address, @Nullable FrameSocket socket) implements Link 
     }
 
     @Override
-    public boolean awaitsHandshake() {
-        return socket != null && socket.awaitsHandshake();
+    public boolean awaitsProcess() {
+        return socket != null && socket.awaitsProcess();
     }
 
     @Override

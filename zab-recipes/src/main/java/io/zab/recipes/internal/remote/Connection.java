@@ -136,7 +136,7 @@ final class Connection implements Gateway.Accepted {
             return bytes <= REFUTE_BYTES_MAX && refute(refute.record());
         } else if (frame instanceof Frame.Barrier barrier) {
             lastBarrier = Math.max(lastBarrier, barrier.number());
-            gateway.awaitBarrier(this);
+            gateway.awaitBatchedBarrier(this);
         } else {
             return caller().answers().handle(frame, bytes);
         }

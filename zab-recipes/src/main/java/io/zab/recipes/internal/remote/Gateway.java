@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,11 @@ public final class Gateway {
         Rights rights();
     }
 
+    /** From this many connections on, a barrier for each renewal would be most of an idle server's work. */
+    static final int BATCHING_CONNECTIONS = 32;
+
+    private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     final Engine engine;
     final RecipeClient node;
     final Supplier<String> clusterId;
@@ -40,6 +46,7 @@ public final class Gateway {
 
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
+    private final Set<Connection> batch = new LinkedHashSet<>();
     private boolean reading;
     private boolean closed;
 
@@ -116,6 +123,7 @@ public final class Gateway {
     void forget(Connection connection) {
         connections.remove(connection);
         awaitingBarrier.remove(connection);
+        batch.remove(connection);
     }
 
     // ---- Read barriers
@@ -125,6 +133,21 @@ public final class Gateway {
         awaitingBarrier.add(connection);
         if (!reading) {
             read();
+        }
+    }
+
+    /** Like {@link #awaitBarrier}, but the barrier may wait briefly for the renewals of other clients. */
+    void awaitBatchedBarrier(Connection connection) {
+        if (connections.size() < BATCHING_CONNECTIONS) {
+            awaitBarrier(connection);
+        } else if (batch.add(connection) && batch.size() == 1) {
+            node.scheduler().after(BATCH_NANOS, () -> {
+                awaitingBarrier.addAll(batch);
+                batch.clear();
+                if (!reading) {
+                    read();
+                }
+            });
         }
     }
 

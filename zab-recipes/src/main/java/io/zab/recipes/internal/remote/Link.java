@@ -28,8 +28,8 @@ public interface Link {
     /** Returns the size of the frames that the network has not accepted yet. */
     long queuedBytes();
 
-    /** Returns whether the link waits for this process to begin its TLS handshake. */
-    default boolean awaitsHandshake() {
+    /** Returns whether this process is behind with opening the link. Further links would then only delay this one. */
+    default boolean awaitsProcess() {
         return false;
     }
 

@@ -33,9 +33,6 @@ final class Uplink {
      */
     private static final int ATTEMPTS_KEPT = 6;
 
-    /** A process that is short of CPU for its handshakes gains nothing from further sockets. */
-    private static final int QUEUED_HANDSHAKES_MAX = 2;
-
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RemoteHost host;
@@ -141,13 +138,21 @@ final class Uplink {
         boolean hurry = ticks - servedTick <= TICKS_PER_LEASE && (attachments > 0 || attempts.isEmpty());
         if ((chosen == null || isSilent())
                 && ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)
-                && attempts.stream().filter(each -> each.link.awaitsHandshake()).count() < QUEUED_HANDSHAKES_MAX) {
+                && attempts.stream().noneMatch(each -> each.link.awaitsProcess())) {
             dialTick = ticks;
-            if (attempts.size() == ATTEMPTS_MAX) {
-                attempts.get(ATTEMPTS_KEPT).drop();
+            dial();
+            // Among many clients, a balancer sends a few to a frozen server time after time.
+            if (hurry && attempts.size() > 3 && ticks - servedTick >= 2 * SILENCE_TICKS) {
+                dial();
             }
-            attempts.add(new Attempt());
         }
+    }
+
+    private void dial() {
+        if (attempts.size() == ATTEMPTS_MAX) {
+            attempts.get(ATTEMPTS_KEPT).drop();
+        }
+        attempts.add(new Attempt());
     }
 
     private void onServed() {

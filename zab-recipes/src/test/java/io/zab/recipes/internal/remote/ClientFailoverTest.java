@@ -22,6 +22,7 @@ import io.zab.recipes.queue.WorkQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -51,11 +52,11 @@ class ClientFailoverTest {
     }
 
     /** Breaks the link, and returns the links that the client opens in half a lease. None of them is answered. */
-    private List<ScriptedClient.Wire> dialUnanswered(boolean awaitsHandshake) {
+    private List<ScriptedClient.Wire> dialUnanswered(boolean awaitsProcess) {
         List<ScriptedClient.Wire> dialed = new ArrayList<>();
         client.server = () -> {
             client.wire.hold();
-            client.wire.up().awaitsHandshake = awaitsHandshake;
+            client.wire.up().awaitsProcess = awaitsProcess;
             dialed.add(client.wire);
             return cluster.node(3).gateway();
         };
@@ -74,13 +75,43 @@ class ClientFailoverTest {
     }
 
     @Test
-    void clientPausesDialingWhileItsOwnHandshakesHaveNotBegun() {
+    void clientPausesDialingWhileItsOwnProcessIsBehind() {
         List<ScriptedClient.Wire> dialed = dialUnanswered(true);
-        assertThat(dialed).hasSize(2);
+        assertThat(dialed).hasSize(1);
 
         client.server = cluster.node(3)::gateway;
-        dialed.get(0).up().awaitsHandshake = false;
+        dialed.get(0).up().awaitsProcess = false;
         cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void holdSurvivesABalancerThatChoosesTheFrozenServerEighteenTimes() {
+        AtomicInteger dialed = new AtomicInteger();
+        client.wire.hold();
+        client.server = () -> {
+            if (dialed.incrementAndGet() <= 18) {
+                client.wire.hold();
+            }
+            return cluster.node(3).gateway();
+        };
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void serverWithManyClientsBatchesRenewalsButNotReads() {
+        IntStream.range(0, Gateway.BATCHING_CONNECTIONS).forEach(any -> cluster.connect(2, "any"));
+        var read = counter.get();
+        cluster.run();
+        assertThat(read).isCompleted();
+
+        List<Throwable> failures = new ArrayList<>();
+        client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (reached, failure) -> failures.add(failure));
+        cluster.run();
+        assertThat(failures).isEmpty();
+        cluster.advance(TWO_LEASES);
+        assertThat(failures).containsOnlyNulls();
         assertThat(hold.isValid()).isTrue();
     }
 

@@ -17,7 +17,7 @@ public final class Pipe implements Link {
     /** True: nothing arrives. */
     public boolean held;
 
-    public boolean awaitsHandshake;
+    public boolean awaitsProcess;
     public long deliveredBytes;
     private long queuedBytes;
     private boolean closed;
@@ -52,8 +52,8 @@ public final class Pipe implements Link {
     }
 
     @Override
-    public boolean awaitsHandshake() {
-        return awaitsHandshake;
+    public boolean awaitsProcess() {
+        return awaitsProcess;
     }
 
     public boolean isClosed() {

@@ -93,7 +93,8 @@ public final class Dialer implements AutoCloseable {
             this.server = server;
             this.listener = listener;
             this.socket = new FrameSocket(channel, this);
-            this.handshake = HANDSHAKES.forSocket(socket::isOpen);
+            Executor threads = HANDSHAKES.forSocket(socket::isOpen);
+            this.handshake = step -> socket.runLocalStep(threads, step);
         }
 
         void begin(long round) {
@@ -108,7 +109,7 @@ public final class Dialer implements AutoCloseable {
                                             addresses[(int) (round % addresses.length)], server.getPort()));
                                 }
                             },
-                            loop);
+                            step -> socket.runLocalStep(loop, step));
         }
 
         private void connect(InetSocketAddress address) {
@@ -117,9 +118,8 @@ public final class Dialer implements AutoCloseable {
                     end("it cannot be reached (" + done.cause().getMessage()
                             + "). Check that a server has its client port there");
                 } else if (tls == null) {
-                    greet();
+                    socket.runLocalStep(Runnable::run, this::greet);
                 } else {
-                    socket.setAwaitsHandshake(true);
                     handshake.execute(this::tryHandshake);
                 }
             });
@@ -134,8 +134,6 @@ public final class Dialer implements AutoCloseable {
                 beginHandshake();
             } catch (SSLException | RuntimeException e) {
                 end("TLS has failed: " + e);
-            } finally {
-                socket.setAwaitsHandshake(false);
             }
         }
 
@@ -159,7 +157,7 @@ public final class Dialer implements AutoCloseable {
         @Override
         public void onWord(int word) {
             switch (word) {
-                case Greeting.READY -> socket.open(listener);
+                case Greeting.READY -> socket.runLocalStep(Runnable::run, () -> socket.open(listener));
                 case Greeting.NEEDS_TLS -> end("it requires TLS. Remove zab.tls.enabled=false");
                 default -> end("it is not a client port. Use the server's zab.client.address");
             }

@@ -14,8 +14,11 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class FrameSocket {
     private static final Logger LOG = LoggerFactory.getLogger(FrameSocket.class);
     private static final int WRITE_BYTES = 16_000;
+    private static final int POLL_MILLIS = 20;
 
     /** Receives a connection's events on its event loop. An exception closes the connection. */
     public interface Listener {
@@ -49,7 +53,7 @@ public final class FrameSocket {
     private final AtomicLong unsent = new AtomicLong();
     private volatile @Nullable String closing;
     private volatile byte @Nullable [] incoming;
-    private volatile boolean awaitsHandshake;
+    private final AtomicInteger localSteps = new AtomicInteger();
     private volatile int frameBytesMax;
     private volatile LongConsumer onBuffered = bytes -> {};
 
@@ -97,13 +101,32 @@ public final class FrameSocket {
         return unsent.get();
     }
 
-    /** Returns whether this dialed socket is connected, and waits for this process to begin the TLS handshake. */
-    public boolean awaitsHandshake() {
-        return awaitsHandshake;
+    /** Returns whether this dialed socket waits for this process, and not for the server. */
+    public boolean awaitsProcess() {
+        return localSteps.get() > 0;
     }
 
-    void setAwaitsHandshake(boolean awaits) {
-        awaitsHandshake = awaits;
+    /**
+     * Runs a step of opening the socket. It counts as pending until the event loop has polled for the server's answer,
+     * which takes long on a busy loop.
+     */
+    void runLocalStep(Executor executor, Runnable step) {
+        localSteps.incrementAndGet();
+        executor.execute(() -> {
+            try {
+                step.run();
+            } finally {
+                execute(() -> afterPolls(2));
+            }
+        });
+    }
+
+    private void afterPolls(int polls) {
+        if (polls == 0) {
+            localSteps.decrementAndGet();
+        } else {
+            var unused = channel.eventLoop().schedule(() -> afterPolls(polls - 1), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     boolean isOpen() {
