@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -93,6 +94,8 @@ public final class ScriptedCluster {
         public Duration skew = Duration.ZERO;
 
         public long heapBytes = Long.MAX_VALUE;
+        public OptionalLong heapCapacity = OptionalLong.empty();
+        public String notReadyReason;
 
         private final int id;
         private final Deque<Request> proposals = new ArrayDeque<>();
@@ -153,6 +156,16 @@ public final class ScriptedCluster {
         @Override
         public long heapBytes() {
             return heapBytes;
+        }
+
+        @Override
+        public OptionalLong heapCapacity() {
+            return heapCapacity;
+        }
+
+        @Override
+        public String notReadyReason() {
+            return notReadyReason;
         }
 
         @Override

@@ -97,4 +97,15 @@ class TimedOfferTest {
                 .hasMessageContaining("0.4.0")
                 .hasMessageNotContaining("needs zab");
     }
+
+    @Test
+    void nodeThatIsNotReadyBlamesNoRelease() {
+        cluster = ScriptedCluster.atVersion(2);
+        for (int id = 1; id <= 3; id++) {
+            cluster.node(id).notReadyReason = "waiting for peers";
+        }
+        assertThatThrownBy(() -> cluster.await(queue().offerAt("job", Instant.EPOCH)))
+                .hasMessageContaining("Not applied")
+                .hasMessageNotContaining("0.4.0");
+    }
 }

@@ -25,6 +25,8 @@ public final class HeapMonitor implements StateListener {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final double WARNING_SHARE = 0.8;
+    /** A state that has fallen below this share causes a warning as soon as it fills up again. */
+    private static final double RECOVERED_SHARE = 0.6;
     /** The store's size is reported in steps of this part of the capacity, and the store may always take one step. */
     private static final int STORE_STEPS = 32;
 
@@ -111,6 +113,10 @@ public final class HeapMonitor implements StateListener {
         if (!client.isClosed()) {
             polling = false;
             afterRecord();
+            if (footprint + storeBytes.getAsLong() < RECOVERED_SHARE * capacity()
+                    && state.usedBytes() < RECOVERED_SHARE * state.budget().limit()) {
+                warnedBytes = 0;
+            }
             report();
         }
     }
@@ -158,7 +164,13 @@ public final class HeapMonitor implements StateListener {
         }
         warnAt = client.scheduler().now() + WARNING_GAP_NANOS;
         warnedBytes = bytes;
-        if (heapIsFull) {
+        if (heapIsFull && client.host().heapCapacity().isPresent()) {
+            LOG.warn(
+                    "The cluster's state takes {} MiB, and this node's zab.recipes.heap-capacity is {} MiB."
+                            + " Remove data, or raise that setting and, if needed, the heap",
+                    bytes / MIB,
+                    capacity() / MIB);
+        } else if (heapIsFull) {
             LOG.warn(
                     "The cluster's state takes {} MiB, and this node's heap of {} MiB holds {} MiB safely. Remove data,"
                             + " or start the node with at least -Xmx{}m. For the whole budget of {} MiB it needs -Xmx{}m",
@@ -178,8 +190,10 @@ public final class HeapMonitor implements StateListener {
         }
     }
 
-    /** Returns a heap at which a state of this size causes no warning, rounded up generously. */
-    private static long heapMibFor(long stateBytes) {
-        return ((stateBytes * 7 / 4 + BASE_BYTES) / (64 * MIB) + 1) * 64;
+    /** Returns a larger heap than this one, at which a state of this size causes no warning, rounded up generously. */
+    private long heapMibFor(long stateBytes) {
+        // Some collectors report up to a ninth less than -Xmx.
+        long larger = client.host().heapBytes() / 7 * 8;
+        return (Math.max(larger, stateBytes * 7 / 4 + BASE_BYTES) / (64 * MIB) + 1) * 64;
     }
 }

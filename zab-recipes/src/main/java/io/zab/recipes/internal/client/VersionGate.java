@@ -72,8 +72,12 @@ public final class VersionGate {
     }
 
     private DeadlinePassedException inactive() {
-        return new DeadlinePassedException("Not applied: this feature of zab " + release + " is unavailable, because "
-                + client.host().describeInactiveVersion());
+        // A node that is not ready may not know the active version, so the release is not the cause.
+        String feature = client.host().notReadyReason() == null
+                ? "this feature of zab " + release + " is unavailable, because "
+                : "";
+        return new DeadlinePassedException(
+                "Not applied: " + feature + client.host().describeInactiveVersion());
     }
 
     void failAll(RuntimeException failure) {
