@@ -36,7 +36,10 @@ final class BudgetCommand extends RecipeCommand {
                 mib(state.get("used")),
                 mib(state.get("budget")),
                 mib(state.get("limit")),
-                voter == null ? "" : ", because the heap of voter " + Terminal.escape(voter) + " holds no more"));
+                voter == null
+                        ? ""
+                        : ", because the heap of voter " + Terminal.escape(voter)
+                                + " holds no more of this kind of data"));
         for (Map<?, ?> quota : answer.objects("entries")) {
             text.append(String.format(
                     "%nquota   %s: %s of %s",

@@ -133,11 +133,11 @@ final class MembersCommand extends LeaderCommand {
                     (id, address) -> out.printf("node %-5s %s%n", id, Terminal.escape(String.valueOf(address))));
         }
         if (added + removed > 0) {
-            out.println("List the voters in --cluster for the next start of every node.");
+            out.println("List the voters in zab.peers (--cluster) for the next start of every node.");
         }
         if (removed > 0) {
             out.println(
-                    "Stop each removed node for good, or restart it with --observer, that list and an empty directory.");
+                    "Stop each removed node for good, or restart it with zab.observer=true (--observer), that list and an empty directory.");
         }
     }
 

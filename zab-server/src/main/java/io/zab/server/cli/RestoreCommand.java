@@ -8,8 +8,6 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -106,19 +104,15 @@ final class RestoreCommand extends Command {
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
         terminal.out().println(loss);
         terminal.out()
-                .println("If it holds ZooKeeper's data, it must be the folder zab of dataDir, and the command below is"
-                        + " zookeeper serve zoo.cfg --name " + name
-                        + " instead of node. That adds the voters of server.N by itself. With zkServer.sh, set ZAB_CLUSTER="
-                        + name + " in zookeeper-env.sh.");
-        terminal.out()
-                .println("Restore no other node. This one is the only voter. Start it with: node --id " + id
-                        + " --name " + name
-                        + ", and all planned voters in --cluster. Start the others likewise with empty directories, then run:"
-                        + " members --add "
-                        + IntStream.rangeClosed(1, 3)
-                                .filter(other -> other != id)
-                                .limit(2)
-                                .mapToObj(String::valueOf)
-                                .collect(Collectors.joining(",")));
+                .printf(
+                        "Restore no other node. This one is the only voter. Next:%n"
+                                + "1. On every node, set zab.cluster=%1$s and zab.join-only=true, remove zab.cluster-id,"
+                                + " and list all planned voters in zab.peers.%n"
+                                + "2. Start node %2$s on this directory and the others on empty ones, with zab start or as your service.%n"
+                                + "3. Make the others voters: run zab members --add with their ids, or use Actuator or ClusterAdmin.%n"
+                                + "For ZooKeeper's data, this directory must be the folder zab of dataDir. Instead of these steps, start"
+                                + " every server with zab zookeeper serve zoo.cfg --name %1$s, or set ZAB_CLUSTER=%1$s in"
+                                + " zookeeper-env.sh for zkServer.sh. That adds the voters of server.N by itself.%n",
+                        name, id);
     }
 }

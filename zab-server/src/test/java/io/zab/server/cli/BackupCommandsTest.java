@@ -137,7 +137,8 @@ class BackupCommandsTest {
         for (String name : new String[] {"online", "salvaged"}) {
             Object zxid = Backups.verify(out.resolve(name));
             assertThat(restore(0, out.resolve(name), name, zxid).out())
-                    .contains("Everything after " + zxid + " is lost");
+                    .contains("Everything after " + zxid + " is lost", "zab.cluster=" + name, "zab start")
+                    .doesNotContain("node --id", "2,3");
             try (Served restored = new Served(name)) {
                 assertThat(restored.digest()).isNotNull().isEqualTo(digest);
             }
