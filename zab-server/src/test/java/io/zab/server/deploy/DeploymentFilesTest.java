@@ -97,8 +97,33 @@ class DeploymentFilesTest {
                 .toList();
 
         zab.start(Map.of(), check).expect(1);
-        runContainers(environments, "/health/ready", read("../docs/operate/install.md"));
+        String page = read("../docs/operate/install.md");
+        List<Installation.Run> servers = runContainers(environments, "/health/ready", page);
         zab.start(Map.of(), check).expect(0);
+        restoreUnderCompose(servers, environments, page);
+    }
+
+    private void restoreUnderCompose(List<Installation.Run> old, List<Map<String, String>> environments, String page)
+            throws Exception {
+        String listing = zab.sh(0, "until find 1" + find("find zab-1 (.*)", page) + " | grep .; do sleep 1; done");
+        for (Installation.Run server : old) {
+            server.process().destroyForcibly().waitFor();
+        }
+        String commands = page.replace(" /", " 1/").replace("FILE", find("(.*[.]backup)", listing));
+        String zxid = find("up to (\\S+),", zab.sh(0, "zab " + find("zab-1 (check-backup .*)", commands)));
+        String restore = "zab " + find("zab-1 (restore .*)", commands).replace("7:1234", zxid);
+        assertThat(zab.start(environments.get(0), List.of(restore.split(" "))).expect(0))
+                .contains("zab.cluster=main-2", "zab start");
+
+        for (int id = 1; id <= 3; id++) {
+            environments.get(id - 1).put("ZAB_JOIN_ONLY", "true");
+            environments.get(id - 1).putAll(localize(id, new Yaml().load(find("(?s)```yaml\n(.*?)```", page))));
+        }
+        startServers(environments, "/health/ready");
+
+        assertThat(zab.sh(0, addresses(1, find("(zab members --add .*)", page))))
+                .contains("cluster main-2")
+                .containsPattern("voters +1,2,3");
     }
 
     @Test
@@ -239,7 +264,8 @@ class DeploymentFilesTest {
                         Service.class.getName()));
     }
 
-    private void runContainers(List<Map<String, String>> environments, String readiness, String page) throws Exception {
+    private List<Installation.Run> startServers(List<Map<String, String>> environments, String readiness)
+            throws Exception {
         List<String> command =
                 new Yaml().load(find("ENTRYPOINT (.*)]", DOCKERFILE) + "," + find("CMD \\[(.*)", DOCKERFILE));
         List<Installation.Run> servers = new ArrayList<>();
@@ -248,6 +274,12 @@ class DeploymentFilesTest {
             servers.add(zab.start(environment, command));
         }
         awaitReady(servers, readiness);
+        return servers;
+    }
+
+    private List<Installation.Run> runContainers(List<Map<String, String>> environments, String readiness, String page)
+            throws Exception {
+        List<Installation.Run> servers = startServers(environments, readiness);
         String members = addresses(1, find("(zab members .*)", page));
         assertThat(zab.sh(0, members)).containsPattern("voters +1,2,3");
         assertThat(zab.sh(1, members.replaceFirst("--token-file \\S+", ""))).contains("token");
@@ -258,6 +290,7 @@ class DeploymentFilesTest {
 
         assertThat(service.expect(0)).contains("holds token");
         assertThat(directory.resolve("scratch")).isEmptyDirectory();
+        return servers;
     }
 
     private void awaitReady(List<Installation.Run> servers, String path) {
