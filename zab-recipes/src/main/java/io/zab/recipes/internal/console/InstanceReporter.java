@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node's row in {@link Instances} current, and on the leader removes the rows of nodes that have gone. A node
- * without an application, a namespace, a session or a rejected setting writes nothing. Runs under the client's monitor.
+ * without an application, a namespace, a session or a rejected setting has no row. Runs under the client's monitor.
  */
 public final class InstanceReporter implements StateListener {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -108,13 +108,18 @@ public final class InstanceReporter implements StateListener {
 
     private Instances.@Nullable Command nextCommand() {
         Instances.Describe own = client.description().describe(host.get(), version);
-        Instances.Describe stored = instances.of(client.settings().self().value());
-        boolean listed = stored != null
+        int self = client.settings().self().value();
+        Instances.Describe stored = instances.of(self);
+        boolean listed = (stored != null && stored.process() == own.process())
                 || client.session().id() != 0
                 || !client.application().equals(Application.UNNAMED)
                 || !own.rejections().isEmpty();
         if (listed && !own.equals(stored)) {
             return own;
+        }
+        // The leader keeps the row of an earlier process with this id, because the id is still reachable.
+        if (!listed && stored != null && client.state().sessions().of(self).isEmpty()) {
+            return new Instances.Forget(self);
         }
         // A lease gives the nodes time to find a new leader.
         long limit = client.scheduler().now() - client.settings().lease().toNanos();

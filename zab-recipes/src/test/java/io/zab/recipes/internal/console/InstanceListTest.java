@@ -39,6 +39,14 @@ class InstanceListTest {
     }
 
     @Test
+    void processWithNothingToReportRemovesTheRowOfItsPredecessor() {
+        assertThat(instances()).hasSize(1);
+        cluster.restart(3);
+        new InstanceReporter(cluster.zab(3).client(), () -> "host-3", "9.9").start();
+        assertThat(instances()).isEmpty();
+    }
+
+    @Test
     void instanceIsListedOnlyWhileItIsConnected() {
         assertThat(instances()).hasSize(1);
         cluster.node(3).connected = false;
