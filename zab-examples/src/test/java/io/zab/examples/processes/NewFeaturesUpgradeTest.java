@@ -68,16 +68,20 @@ class NewFeaturesUpgradeTest {
         CountDownLatch ran = new CountDownLatch(1);
         zab.job("report", Schedule.every(Duration.ofMillis(200))).run(run -> ran.countDown());
 
-        assertHeldBackBy(zab, "[2, 9]");
+        assertHeldBack(zab, "peers [2, 9] have not confirmed");
         awaitWrite(ports.get(2));
         voter.stop();
         startNew(2);
-        assertHeldBackBy(zab, "[9]");
+        assertHeldBack(zab, "the cluster has had observers");
+        var finished = upgraded.get(0).admin().finishUpgrade(DEADLINE);
+        assertHeldBack(zab, "peers [9] have not confirmed");
         awaitWrite(ports.get(3));
         assertThat(ran.getCount()).isOne();
+        assertThat(finished).isNotDone();
 
         observer.stop();
         startNew(9);
+        assertThat(finished).succeedsWithin(DEADLINE);
         assertThat(ran.await(DEADLINE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         // The upgraded observer passes this request to the leader over TCP.
         upgraded.get(2).awaitReady(DEADLINE);
@@ -86,26 +90,30 @@ class NewFeaturesUpgradeTest {
     }
 
     @Test
-    void jobsRunBesideNodesOfVersion2AndVersion3FollowsTheLastUpgrade() throws Exception {
+    void jobsRunBesideNodesOfVersion2AndWithoutAHoldTheNewestVersionFollowsTheLastUpgrade() throws Exception {
         ports = FreePorts.find(4);
         ChildJvm voter = startOld("0.3.0", 2, "--dynamic", ports.get(2));
         ChildJvm observer = startOld("0.3.0", 9, "--observer", ports.get(3));
-        Coordination zab = startNew(1);
+        Coordination zab = startNew(1, ZabNode.builder().holdUpgrades(false));
         awaitWrite(ports.get(3));
         Semaphore runs = new Semaphore(0);
         zab.job("report", Schedule.fixedDelay(Duration.ofMillis(200))).run(run -> runs.release());
         runs.acquire();
 
         voter.stop();
-        startNew(2);
+        startNew(2, ZabNode.builder().holdUpgrades(false));
         runs.drainPermits();
-        runs.acquire(30); // The new leader asks for version 3 meanwhile.
+        runs.acquire(30); // The new leader asks for the newest version meanwhile.
         awaitWrite(ports.get(3));
         assertThat(zab.mount().activeVersion()).isEqualTo(2);
 
         observer.stop();
         startNew(9);
-        while (zab.mount().activeVersion() < 3) {
+        long until = System.nanoTime() + DEADLINE.toNanos();
+        while (zab.mount().activeVersion() < 4) {
+            assertThat(System.nanoTime() - until)
+                    .as("pending: %s", upgraded.get(0).admin().pendingUpgrade())
+                    .isNegative();
             runs.acquire();
         }
     }
@@ -180,7 +188,7 @@ class NewFeaturesUpgradeTest {
     }
 
     /** On a slow machine a call may fail for another reason first, but it must never succeed. */
-    private static void assertHeldBackBy(Coordination zab, String peers) {
+    private static void assertHeldBack(Coordination zab, String reason) {
         long until = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
             Throwable failure = zab.queue("mails", Codec.strings())
@@ -188,7 +196,7 @@ class NewFeaturesUpgradeTest {
                     .handle((done, e) -> e)
                     .join();
             assertThat(failure).isNotNull();
-            if (failure.toString().contains("peers " + peers + " have not confirmed")) {
+            if (failure.toString().contains(reason)) {
                 return;
             }
             assertThat(System.nanoTime() - until).as(failure::toString).isNegative();
