@@ -48,11 +48,11 @@ run_tests() {
   cd "$work/$1"
   find src/test/java -name '*.java' >sources
   compile -cp "$old" @sources
-  # Two classes wire up the internals for scenarios that call the public API, so they must match today's code.
+  # These classes wire up the internals for scenarios that call the public API, so they must match today's code.
   # Tests that name the newest mount version are compiled again too, because javac has copied that constant.
   if [[ $1 == zab-recipes ]]; then
     compile -cp "$new:target/test-classes" \
-      "$root/$1"/src/test/java/io/zab/recipes/{internal/ScriptedCluster,job/ScriptedJob}.java \
+      "$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/Pipe},job/ScriptedJob}.java \
       $(grep -rlF ReplicatedState.VERSION --include="*Test.java" --exclude-dir={internal,sim} src/test/java)
   fi
   ln -s "$root/$1/target/classes" target/classes
