@@ -41,7 +41,7 @@ def on_config(config):
 def on_files(files, config):
     for file in [file for file in files if file.src_dir == config.docs_dir]:
         files.remove(file)
-    pending = ["README.md"]
+    pending = ["README.md", *config.extra_css]
     while pending:
         path = pending.pop()
         if path not in files.src_uris and (ROOT / path).is_file():

@@ -14,6 +14,7 @@ theme:
   name: material
   font: false
   features: [navigation.tabs, navigation.footer, content.code.copy, search.highlight]
+extra_css: [site/tables.css]
 extra_javascript: [mermaid/dist/mermaid.min.js]
 markdown_extensions:
   - toc:
