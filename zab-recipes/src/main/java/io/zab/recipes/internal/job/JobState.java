@@ -7,6 +7,7 @@ import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.Application;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.FailureText;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Inventory;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobState extends RecipeState<JobCommand> {
     static final int FAILURE_CHARS_MAX = FailureText.CHARS_MAX;
     private static final int SCHEDULES_MAX = 4;
+
+    /** A client needs a second runner of a job only while that replaces the first. */
+    private static final int RUNNERS_PER_CLIENT_MAX = 16;
     /** Covers the largest agenda, spans and runs, so that a job keeps running when the memory budget is used up. */
     private static final int JOB_BYTES = 2560;
 
@@ -251,6 +255,7 @@ public final class JobState extends RecipeState<JobCommand> {
                 Checks.name("name", name),
                 Checks.name("schedule's description", join.schedule()),
                 checkOwner(name, join.schedule(), application, origin),
+                checkRunnersOfClient(name),
                 state.checkReserve(name, moreBytes));
         if (refusal != null) {
             return refusal;
@@ -264,6 +269,18 @@ public final class JobState extends RecipeState<JobCommand> {
         index(join.runner(), runner);
         put(name, job);
         return true;
+    }
+
+    /** Each change of a job sends a view to each of its runners. */
+    private @Nullable Refusal checkRunnersOfClient(String name) {
+        if (!Clients.isClient(state.proposer())) {
+            return null;
+        }
+        long own = runnersOf(name).stream().filter(state::mayUse).count();
+        return own < RUNNERS_PER_CLIENT_MAX
+                ? null
+                : Refusal.limit(
+                        "this client has " + own + " runners of " + named(name) + ", which is the limit. Close some");
     }
 
     private static JobRow withSchedule(JobRow job, String schedule) {

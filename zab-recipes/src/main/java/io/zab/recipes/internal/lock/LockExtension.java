@@ -5,6 +5,7 @@ import io.zab.Tag;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.NamespaceUsage;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -31,6 +32,9 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
         @Tag(2)
         record Campaign(ClaimId claim, String name, byte[] payload) implements Command {}
     }
+
+    /** Like a lock, an election with a payload up to this size works in a namespace that has reached its quota. */
+    private static final int SMALL_PAYLOAD_BYTES = 1024;
 
     private final LockState locks;
     private final Table<Long, ClaimId> revoked =
@@ -89,9 +93,12 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
     }
 
     private Object campaign(Command.Campaign campaign) {
+        long bytes = charge(campaign.payload()) + 2 * Table.charge(campaign.name());
+        long quotaBytes = campaign.payload().length > SMALL_PAYLOAD_BYTES ? bytes : 0;
         Refusal refusal = Checks.first(
                 Checks.value(campaign.payload()),
-                state.checkReserve(charge(campaign.payload()) + 2 * Table.charge(campaign.name())));
+                state.budget().check(NamespaceUsage.namespaceOf(campaign.name()), quotaBytes, 0),
+                state.checkReserve(bytes));
         if (refusal != null) {
             return refusal;
         }
@@ -99,6 +106,7 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
                 locks.apply(new LockState.Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
         if (!(result instanceof Refusal)) {
             payloads.put(state.zxid(), campaign.payload());
+            state.usage().add(campaign.name(), charge(campaign.payload()));
         }
         return result;
     }
@@ -109,9 +117,23 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
     }
 
     void onRequestEnded(LockState.Request request) {
-        payloads.remove(request.order());
+        byte[] payload = payloads.remove(request.order());
+        if (payload != null) {
+            state.usage().add(request.name(), -charge(payload));
+        }
         if (revoked.remove(request.order()) != null) {
             state.timers().cancel(this, request.order());
+        }
+    }
+
+    /** A payload's row has no name, so its table cannot charge the namespace. */
+    @Override
+    protected void reindex() {
+        for (var row : locks.requests()) {
+            byte[] payload = payloads.get(row.value().order());
+            if (payload != null) {
+                state.usage().add(row.value().name(), charge(payload));
+            }
         }
     }
 

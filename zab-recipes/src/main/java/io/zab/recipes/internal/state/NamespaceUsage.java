@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The charges of the rows that have a name, by namespace. Sessions, timers, election payloads and the details of
+ * The charges of the rows that have a name, by namespace. Sessions, timers and the details of
  * deliveries belong to no namespace. It is an index, which a restore rebuilds.
  */
 public final class NamespaceUsage {
@@ -33,7 +33,7 @@ public final class NamespaceUsage {
     }
 
     /** Adds one row, or removes it if the charge is negative. */
-    void add(String fullName, long charge) {
+    public void add(String fullName, long charge) {
         bytes.merge(namespaceOf(fullName), charge, (sum, more) -> sum + more == 0 ? null : sum + more);
         total += charge;
         padding += charge * Math.min(Math.abs(charge), REGION_REST_BYTES / 3) / REGION_REST_BYTES;
