@@ -31,6 +31,8 @@ public interface Setting<T> extends Supplier<T> {
      * a warning and uses what the node has. Later calls never wait for another node.
      *
      * @throws IllegalStateException if the node has not been started
+     * @throws IllegalArgumentException on a client whose token does not permit the key
+     * @throws io.zab.NotAppliedException on a client that has lost its server before it received this key
      */
     @Override
     T get();

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.config;
 
 import io.zab.Codec;
+import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
@@ -221,11 +222,31 @@ public final class ConfigHandle implements ConfigStore {
         return client.host().isSuspended();
     }
 
+    /** Returns whether this is a client that has had a server. */
+    boolean hasConnected() {
+        return isRemote() && client.callLocked(() -> client.views().zxid()) != 0;
+    }
+
+    /** Throws unless a server has answered the subscription of a setting. */
+    @SuppressWarnings("ReferenceEquality") // The answer for an absent key may equal NONE.
+    void requireReceived(String key) {
+        if (followed(key) == Answer.NONE) {
+            throw client.isClosed()
+                    ? client.closedException()
+                    : new NotAppliedException("This client has not received the setting " + Checks.quote(key)
+                            + ", because no server has answered. Try again, and keep settings in fields");
+        }
+    }
+
+    private Answer followed(String key) {
+        return client.callLocked(() -> client.views().followed(new Query.Versions(key, Limits.KEY_VERSIONS)));
+    }
+
     /** Returns the versions of a setting's key, newest first. */
     List<Version> versionsOfSetting(String key) {
         if (client.isRemote()) {
-            Answer answer =
-                    client.callLocked(() -> client.views().followed(new Query.Versions(key, Limits.KEY_VERSIONS)));
+            Answer answer = followed(key);
+            Checks.require(answer.refusal());
             List<Version> versions = answer.all(View.KeyVersion.class)
                     .map(View.KeyVersion::version)
                     .toList();

@@ -78,6 +78,19 @@ final class LiveSetting<T> implements Setting<T> {
         if (hasWaited) {
             return;
         }
+        // A node that has been connected has a copy of every key, so a client must not use the default instead.
+        boolean needsAnswer = store.hasConnected();
+        boolean waited = readFirst();
+        if (needsAnswer) {
+            store.requireReceived(key);
+        }
+        if (waited) {
+            hasWaited = true;
+        }
+    }
+
+    /** Returns false if an interrupt has ended the wait. */
+    private boolean readFirst() {
         CompletableFuture<?> read = store.get(key);
         if (store.isReadyClient()) {
             // A client has no copy of the key, so an interrupt or an earlier failure would yield the default.
@@ -95,15 +108,15 @@ final class LiveSetting<T> implements Setting<T> {
                 onFirstRead(e.getCause());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return;
+                return false;
             }
         }
-        hasWaited = true;
+        return true;
     }
 
     private void onFirstRead(@Nullable Throwable failure) {
         firstReads.failing = failure != null;
-        if (failure != null) {
+        if (failure != null && !store.hasConnected()) {
             LOG.warn(
                     "The setting {} may be stale or have its default until this node has caught up: {}",
                     Checks.quote(key),

@@ -63,8 +63,12 @@ class LateAnswersTest {
         cluster.await(cluster.zab(1).config().put("shop:k", new byte[Long.BYTES]));
     }
 
-    /** Runs the cluster only while the call waits. */
     private <T> T blocking(Callable<T> call) throws Exception {
+        return blocking(call, Duration.ZERO);
+    }
+
+    /** Runs the cluster only while the call waits. */
+    private <T> T blocking(Callable<T> call, Duration wait) throws Exception {
         FutureTask<T> task = new FutureTask<>(call);
         Thread caller = new Thread(task);
         caller.start();
@@ -74,14 +78,44 @@ class LateAnswersTest {
             Thread.onSpinWait();
         }
         cluster.run();
+        cluster.advance(wait);
         return task.get();
     }
 
     @Test
     void settingWaitsForItsValueAfterAnotherSettingHasFailed() throws Exception {
         putZero();
-        assertThat(blocking(setting("mail:k")::get)).isEqualTo(-1);
+        assertThatThrownBy(() -> blocking(setting("mail:k")::get)).hasMessageContaining("outside the namespaces");
         assertThat(blocking(setting("shop:k")::get)).isZero();
+    }
+
+    @Test
+    void settingFailsOnceTheTokenHasLostItsNamespace() throws Exception {
+        putZero();
+        Setting<Long> setting = setting("shop:k");
+        assertThat(blocking(setting::get)).isZero();
+        cluster.tokens.put("shop", new Rights("shop", List.of("mail"), List.of(), 1));
+        cluster.node(2).gateway().recheckTokens();
+        cluster.advance(ScriptedCluster.LEASE);
+        assertThatThrownBy(setting::get).hasMessageContaining("outside the namespaces");
+    }
+
+    @Test
+    void duringAnOutageOnlyASettingThatWasNeverReceivedFails() throws Exception {
+        putZero();
+        Setting<Long> received = setting("shop:absent");
+        cluster.run();
+        client.token = "wrong";
+        client.wire.reset();
+        cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
+        Setting<Long> late = setting("shop:k");
+
+        assertThatThrownBy(() -> blocking(late::get, Duration.ofSeconds(11))).hasMessageContaining("has not received");
+        assertThatThrownBy(late::get).hasMessageContaining("has not received");
+        assertThat(received.get()).isEqualTo(-1);
+        client.token = "shop";
+        cluster.advance(ScriptedCluster.LEASE);
+        assertThat(blocking(late::get)).isZero();
     }
 
     @Test
