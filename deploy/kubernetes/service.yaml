@@ -1,4 +1,5 @@
 # A stateless Spring Boot service in its own namespace. It is a client of the servers of servers.yaml.
+# The probes need the health groups of docs/operate/clients.md in the service's configuration.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -104,6 +104,19 @@ class ClientTest {
     }
 
     @Test
+    void readinessNamesNoServerWhileTheClientReconnects() {
+        try (Zab zab = Zab.start(settings)) {
+            server.closePort();
+            while (zab.health().ready().reason().endsWith(settings.getProperty("zab.servers"))) {
+                assertThat(Thread.interrupted()).isFalse();
+                LockSupport.parkNanos(10_000_000);
+            }
+            assertThat(zab.health().ready().reason()).doesNotContain("uses the server");
+            server.openPort();
+        }
+    }
+
+    @Test
     void serverListIsReadAsPeopleTypeIt() {
         String address = settings.getProperty("zab.servers");
         for (String form : List.of("[\"@\", \"@\"]", "@, @,", "'@';@ # production", "@\r\n@")) {

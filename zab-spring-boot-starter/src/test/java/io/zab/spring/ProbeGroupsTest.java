@@ -3,6 +3,9 @@ package io.zab.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
+import io.zab.embedded.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,12 @@ import org.springframework.util.ClassUtils;
 /** Runs Actuator with the probe groups of the Spring Boot page. */
 @Tag("integration")
 class ProbeGroupsTest {
+    private static final String[] PROBES = {
+        "management.endpoint.health.probes.enabled=true",
+        "management.endpoint.health.group.liveness.include=livenessState,zabLiveness",
+        "management.endpoint.health.group.readiness.include=readinessState,zab"
+    };
+
     @Test
     void probesAreUpIfZabIsDisabled() {
         withProbes(Contexts.unconfigured())
@@ -46,6 +55,27 @@ class ProbeGroupsTest {
         });
     }
 
+    @Test
+    void clientWithAWrongTokenFailsOnlyTheReadinessProbe() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../docs/operate/clients.md"))).containsSequence(PROBES);
+        try (TestServer server = TestServer.start()) {
+            withProbes(Contexts.unconfigured())
+                    .withPropertyValues(
+                            "zab.servers=" + server.clientProperties("billing").getProperty("zab.servers"),
+                            "zab.tls.enabled=false",
+                            "zab.token=0123456789abcdef")
+                    .run(context -> {
+                        Contexts.await(
+                                "the token is refused",
+                                () -> ActuatorTest.health(context, "zab")
+                                        .toString()
+                                        .contains("no such client token"));
+                        assertThat(probe(context, "liveness")).isEqualTo(Status.UP);
+                        assertThat(probe(context, "readiness")).isEqualTo(Status.OUT_OF_SERVICE);
+                    });
+        }
+    }
+
     private static ApplicationContextRunner withProbes(ApplicationContextRunner runner) {
         Class<?>[] registered = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                 .filter(name -> name.startsWith("io.zab."))
@@ -57,10 +87,7 @@ class ProbeGroupsTest {
                         AvailabilityHealthContributorAutoConfiguration.class,
                         AvailabilityProbesAutoConfiguration.class,
                         HealthEndpointAutoConfiguration.class))
-                .withPropertyValues(
-                        "management.endpoint.health.probes.enabled=true",
-                        "management.endpoint.health.group.liveness.include=livenessState,zabLiveness",
-                        "management.endpoint.health.group.readiness.include=readinessState,zab");
+                .withPropertyValues(PROBES);
     }
 
     /** Returns the status of a group once the application has started. */

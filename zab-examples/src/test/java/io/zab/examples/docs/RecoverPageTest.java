@@ -77,6 +77,9 @@ class RecoverPageTest {
 
         try (TestCluster<Coordination> restored = start("orders-2", root.resolve("new"))) {
             assertThat(restored.get(1).counter("ids").get().get()).isEqualTo(42);
+            Coordination zab = restored.get(1);
+            zab.counter("ids").addAndGet(1_000_000).get();
+            assertThat(zab.counter("ids").get().get()).isEqualTo(1_000_042);
             assertThat(new Zxid(restored.get(1).lock("billing").acquire().get().token()).epoch())
                     .isGreaterThan(epoch);
         }

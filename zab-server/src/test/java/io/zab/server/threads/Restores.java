@@ -95,6 +95,8 @@ final class Restores {
         resizes.awaitVoters();
         stopped.stream().filter(other -> other >= Deployment.OBSERVER).forEach(run::restart);
         nodes.forEach(other -> run.awaitReady("ObserverRejoins", other));
+        run.supervise("ClientsStop", run.services::haveNoticedRestore);
+        run.services.restart();
     }
 
     /** Salvages the voter with the highest zxid, with or without the application's code. */

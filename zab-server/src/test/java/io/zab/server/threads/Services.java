@@ -75,6 +75,16 @@ final class Services implements AutoCloseable {
                 .noneMatch(each -> each.zab.health().ready().ok());
     }
 
+    boolean haveNoticedRestore() {
+        return running.values().stream()
+                .map(each -> each.zab.health().live())
+                .allMatch(live -> !live.ok() && live.reason().contains("another cluster"));
+    }
+
+    void restart() {
+        List.copyOf(running.keySet()).forEach(id -> deploy(id - FIRST_ID));
+    }
+
     @Override
     public void close() {
         running.values().forEach(each -> each.zab.close());

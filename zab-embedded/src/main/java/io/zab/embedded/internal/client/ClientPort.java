@@ -58,7 +58,7 @@ public final class ClientPort implements AutoCloseable {
         this.tokens = tokens;
         this.gateway = new Gateway(
                 Engine.of(recipes),
-                () -> String.valueOf(node.admin().clusterId()),
+                () -> node.admin().clusterId(),
                 token -> tokens.get().clientRightsOf(token));
         this.port = new FramePort(address, tls, PENDING_MAX, new Acceptor());
     }

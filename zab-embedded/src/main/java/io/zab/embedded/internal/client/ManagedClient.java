@@ -89,7 +89,10 @@ public final class ManagedClient implements Backend {
         Check ready = Optional.ofNullable(fatal != null ? fatal : connection.problem())
                 .or(() -> Conflicts.find(coordination))
                 .map(Check::failed)
-                .orElseGet(() -> Check.passed("the client uses the server " + connection.server()));
+                .orElseGet(() -> Check.passed(
+                        connection.server() == null
+                                ? "the client lost its server less than a lease ago, and is reconnecting"
+                                : "the client uses the server " + connection.server()));
         return new NodeHealth(
                 fatal == null ? Check.passed("the client is running") : Check.failed(fatal),
                 ready,

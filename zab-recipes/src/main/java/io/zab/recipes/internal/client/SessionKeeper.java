@@ -221,7 +221,10 @@ public final class SessionKeeper {
         demand();
         if (attempt.lease != null) {
             attempt.lease.end();
-            String text = "Peer " + client.settings().self() + " lost its session: " + why
+            String self = client.isRemote()
+                    ? "This client"
+                    : "Peer " + client.settings().self();
+            String text = self + " lost its session: " + why
                     + ". Its holds are lost and its waits have ended. It opens a new session, so try again";
             LOG.warn(text);
             SessionLostException lost = new SessionLostException(text);

@@ -264,7 +264,11 @@ public final class Jobs implements StateListener, SharedClock {
         long now = client.scheduler().now();
         if (now >= nextWarningAt) {
             nextWarningAt = now + WARNING_GAP_NANOS;
-            LOG.warn("This node cannot run {} yet, and keeps trying: {}", JobState.named(name), problem);
+            LOG.warn(
+                    "This {} cannot run {} yet, and keeps trying: {}",
+                    client.isRemote() ? "client" : "node",
+                    JobState.named(name),
+                    problem);
         }
     }
 

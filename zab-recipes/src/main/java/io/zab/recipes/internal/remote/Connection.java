@@ -179,11 +179,14 @@ final class Connection implements Gateway.Accepted {
     }
 
     private void welcome(long zxid) {
-        if (node.isActive(Feature.CLIENTS)) {
+        String cluster = gateway.clusterId.get();
+        if (cluster == null) {
+            close(Frame.Reason.UNAVAILABLE, "the server is not ready: it is still joining its cluster");
+        } else if (node.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             send(new Frame.Welcome(
                     Frame.PROTOCOL,
-                    gateway.clusterId.get(),
+                    cluster,
                     zxid,
                     payloadBytesMax(),
                     caller().commands().windowBytes()));

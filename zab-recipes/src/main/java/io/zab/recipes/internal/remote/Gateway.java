@@ -37,7 +37,7 @@ public final class Gateway {
 
     final Engine engine;
     final RecipeClient node;
-    final Supplier<String> clusterId;
+    final Supplier<@Nullable String> clusterId;
     final Function<String, @Nullable Rights> tokens;
     final Admission admission;
     final Publisher publisher;
@@ -53,10 +53,10 @@ public final class Gateway {
     /**
      * Creates the gateway of a started node. Both functions are called under the monitor.
      *
-     * @param clusterId the same on all servers, and different after a restore
+     * @param clusterId the same on all servers, and different after a restore; null while the node does not know it
      * @param tokens returns null for an unknown token
      */
-    public Gateway(Engine engine, Supplier<String> clusterId, Function<String, @Nullable Rights> tokens) {
+    public Gateway(Engine engine, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
         this.engine = engine;
         this.node = engine.client();
         this.clusterId = clusterId;

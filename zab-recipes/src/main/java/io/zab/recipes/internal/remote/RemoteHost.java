@@ -130,8 +130,7 @@ public final class RemoteHost implements RecipeHost {
         List<Runnable> completions = commands.resume(attached, sameClient);
         boolean consistent = mirror.replace(attached.zxid(), views);
         if (!sameClient) {
-            client().session()
-                    .abandon("the cluster was restored, the token lost a namespace, or the client was away too long");
+            client().session().abandon("the token lost a namespace, or the client was away too long");
         } else if (!consistent) {
             client().session().abandon("its servers disagree about a grant");
         }
@@ -140,6 +139,15 @@ public final class RemoteHost implements RecipeHost {
         if (mirror.ownSessions().isEmpty()) {
             described = null; // The cluster forgets it when a client without a session detaches.
         }
+    }
+
+    /** Like an observer, a client stops, because its application may remember what the new cluster has lost. */
+    void stopBecauseReplaced(String server) {
+        String why = server + " belongs to another cluster than the one that this client has used. After a restore or a"
+                + " reinstall, counters and keys may have gone back. Check zab.servers, and restart this process";
+        client().close(why);
+        close();
+        fail(new IllegalStateException(why));
     }
 
     /** Keeps this client's entry in the operators' list of instances current. */

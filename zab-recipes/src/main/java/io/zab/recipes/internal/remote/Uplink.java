@@ -272,16 +272,17 @@ final class Uplink {
         }
 
         private void onWelcome(Frame.Welcome welcome) {
+            if (attachments > 0 && !welcome.cluster().equals(cluster)) {
+                host.stopBecauseReplaced(link.address());
+                return;
+            }
             wrongCluster = welcome.zxid() < seenBefore;
             if (wrongCluster) {
                 fail(
                         "its cluster is behind the one that this client has used, so fencing tokens would go back. Check zab.servers, or restart this process");
                 return;
             }
-            if (!welcome.cluster().equals(cluster)) {
-                cluster = welcome.cluster();
-                identity++;
-            }
+            cluster = welcome.cluster();
             attempts.remove(this);
             dropAll();
             chosen = this;

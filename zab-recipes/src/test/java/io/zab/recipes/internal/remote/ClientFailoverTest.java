@@ -210,12 +210,47 @@ class ClientFailoverTest {
     }
 
     @Test
-    void restoreEndsTheLeaseAndAnOlderClusterIsRefused() {
+    void restoreStopsTheClientBeforeItWritesToTheNewCluster() {
+        var sent = counter.addAndGet(1);
         cluster.clusterId = "restored";
         client.wire.reset();
-        cluster.await(counter.get());
-        assertThat(hold.isValid()).isFalse();
 
+        // The scripted platform throws a fatal error.
+        assertThatThrownBy(() -> cluster.advance(Duration.ofSeconds(1)))
+                .rootCause()
+                .hasMessageContaining("belongs to another cluster");
+        assertThat(hold.isValid()).isFalse();
+        assertThatThrownBy(() -> cluster.await(sent)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(() -> cluster.await(counter.addAndGet(1))).hasMessageContaining("restart this process");
+        assertThat(cluster.await(
+                        cluster.connect(3, "any").zab.counter("counter").get()))
+                .isZero();
+    }
+
+    @Test
+    void holdSurvivesAServerThatDoesNotKnowItsClusterYet() {
+        String id = cluster.clusterId;
+        cluster.clusterId = null;
+        client.wire.reset();
+        cluster.advance(Duration.ofMillis(300));
+        cluster.clusterId = id;
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void errorsOfAClientWithoutAServerNameTheClient() {
+        var waiting = client.zab.lock("lock").acquire();
+        cluster.run();
+        client.token = "wrong";
+        client.wire.reset();
+        assertThatThrownBy(() -> cluster.await(waiting)).hasMessageContaining("This client lost its session");
+        assertThatThrownBy(() -> cluster.await(client.zab.lock("lock").acquire()))
+                .hasMessageContaining("this client had no session");
+    }
+
+    @Test
+    void olderCopyOfTheClusterIsRefused() {
         ScriptedCluster older = new ScriptedCluster();
         client.server = older.node(1)::gateway;
         client.wire.reset();

@@ -177,7 +177,8 @@ public final class Dialer implements AutoCloseable {
     private static String explain(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
-                return "it does not use TLS. Check the port, or set zab.tls.enabled=false";
+                return "it is not a client port, or it does not use TLS. Use the server's zab.client.address, not its"
+                        + " HTTP port. Set zab.tls.enabled=false only if the server has zab.client.plaintext=true";
             }
             if (cause instanceof CertificateException) {
                 return "this client rejects its certificate (" + cause.getMessage()
