@@ -52,6 +52,7 @@ class EveryCommandTest {
 
             useStore();
             useConfiguration();
+            limitMemory();
             useQueue();
             useDeadLetters();
             useLocks();
@@ -107,6 +108,14 @@ class EveryCommandTest {
         recipe("config list");
         recipe("config watch --count 1");
         recipe("config delete rate");
+    }
+
+    private void limitMemory() throws Exception {
+        recipe("budget 32MB");
+        recipe("quota shop 1MB");
+        recipe("budget");
+        recipe("quota shop none");
+        recipe("budget default");
     }
 
     private void useQueue() throws Exception {
