@@ -104,6 +104,8 @@ class LeaderKillTest {
         Files.writeString(data.resolve("myid"), index + "\n");
         List<String> lines =
                 new ArrayList<>(List.of("dataDir=" + data.toString().replace('\\', '/')));
+        // With the default timeouts, a stall of one second could move the leader to a client's server before the kill.
+        lines.add("syncLimit=5");
         for (int id = 0; id < 3; id++) {
             lines.add("server." + id + "=127.0.0.1:" + ports.get(3 + id) + ":3888;127.0.0.1:" + ports.get(id));
         }
