@@ -3,6 +3,7 @@ package io.zab.server.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
+import io.zab.Timeouts;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -36,6 +37,10 @@ class MembersPageTest {
     private static final String FOUNDER = "1=a:1";
     private static final String ALL = "1=a:1,2=b:1,3=c:1";
     private static final long EXACT_IN_JAVASCRIPT = 1L << 53;
+
+    /** One thread delivers the messages of all 53 nodes. On a busy machine, it cannot meet the default timeouts. */
+    private static final Timeouts TIMEOUTS =
+            new Timeouts(Duration.ofMillis(500), Duration.ofSeconds(30), Duration.ofSeconds(30));
 
     private record Running(ZabNode node, Coordination zab) {}
 
@@ -139,7 +144,13 @@ class MembersPageTest {
                 new NodeClient()
                         .get(leaderPage, PageRoutes.STATE, Browser.DEADLINE)
                         .body());
-        browser.open(serve(new PageRoutes(Map.of(PageRoutes.STATE, () -> state, MemberReport.PATH, () -> changing))));
+        browser.open(serve(new PageRoutes(Map.of(
+                PageRoutes.STATE,
+                () -> state,
+                MemberReport.PATH,
+                () -> changing,
+                "/live/upgrade",
+                () -> new NodePage.PendingUpgrade(List.of())))));
 
         browser.awaitText("#voters", "changing from 1, 2 to 2, 3");
         browser.await(".node .part", List.of("Leaving", "Voter", "Joining")::equals);
@@ -162,6 +173,7 @@ class MembersPageTest {
         Coordination zab = Coordination.create();
         ZabNode node = builder.dataDir(directory.resolve(name))
                 .segmentBytes(64 << 10)
+                .timeouts(TIMEOUTS)
                 .proposeTimeout(Browser.DEADLINE)
                 .transport(network.transport())
                 .mount(zab.mount())

@@ -119,7 +119,7 @@ class LivePageTest {
         browser.awaitText("#summary", "No leader");
         browser.awaitText("#node-" + killed, "Unreachable", "unknown");
         browser.awaitText("#failover-summary", "knows only its own steps");
-        assertThat(browser.texts("main button:not([hidden])")).isEmpty();
+        assertThat(browser.texts("main button:not([hidden], [hidden] *)")).isEmpty();
         browser.screenshot("node-without-leader");
     }
 
