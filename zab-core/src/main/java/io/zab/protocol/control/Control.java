@@ -217,7 +217,10 @@ public final class Control {
 
     /** Reports that a caller waits for this version. If it needs a request, the node asks the others for a few seconds. */
     public void needVersion(int mount, int version) {
-        activations.requests.requestIfNeededFor(mount, version);
+        // A proposal may wait only for the comparison at a start, which is no reason to activate a newer version.
+        if (version > activeVersion(mount)) {
+            activations.requests.requestIfNeededFor(mount, version);
+        }
     }
 
     /** Returns 0 if no version is active. */

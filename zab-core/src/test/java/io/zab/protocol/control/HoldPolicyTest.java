@@ -52,6 +52,21 @@ class HoldPolicyTest extends IgnoredEffects implements MachineView {
         assertThat(announced).contains(new Announcement.Runs(added)).doesNotContain(new Announcement.Runs(zabs));
     }
 
+    @Test
+    void callerThatNeedsOnlyTheActiveVersionRequestsNoNewerOne() {
+        MountVersion newest = new MountVersion(1, "own", 3);
+        start(5, new ControlSettings.Mounted(newest, new MountVersion(1, "own", 1)));
+        control.activated(new MountVersion(1, "own", 2));
+
+        control.needVersion(1, 2);
+        assertThat(problemAt(0, status(true))).isNull();
+        assertThat(announced).doesNotContain(new Announcement.Request(newest));
+
+        control.needVersion(1, 3);
+        assertThat(problemAt(1, status(true))).isNull();
+        assertThat(announced).contains(new Announcement.Request(newest));
+    }
+
     @Override
     public void announce(Announcement announcement) {
         announced.add(announcement);
