@@ -158,10 +158,13 @@ public final class RecipeMount extends RecipeThreads
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
         CompletableFuture<?> future = host().propose(record, ReplicatedState.versionOf(record), deadline, lane);
         OverloadedException overload = lane == MountHost.Lane.DIRECT_WAITING ? overloadOf(future) : null;
-        if (overload != null && ++REJECTIONS.get()[0] % DEFERRED_REJECTION_EVERY != 0) {
+        if (overload == null) {
+            forward(future, completion);
+        } else if (++REJECTIONS.get()[0] % DEFERRED_REJECTION_EVERY == 0) {
+            deferRejection(() -> completion.complete(null, overload));
+        } else {
             throw overload;
         }
-        forward(future, completion);
     }
 
     /** The node reports such a rejection before {@code propose} returns. */

@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,8 @@ public abstract class RecipeThreads implements Platform {
 
     /** Alarms get a turn after this many events, so that a stream of failed requests cannot stop the lease's renewal. */
     private static final int EVENTS_PER_POLL = 64;
+
+    private static final int DEEP_STACK_FRAMES = 512;
 
     final CoordinationOptions options;
     private final CallbackPool callbacks;
@@ -75,6 +78,19 @@ public abstract class RecipeThreads implements Platform {
     @Override
     public void dispatchInternal(Runnable task) {
         callbacks.executeInternal(task);
+    }
+
+    /** A woken thread may overtake the caller every time. So a caller with a deep stack gets time to add its stage. */
+    @Override
+    public void deferRejection(Runnable report) {
+        if (StackWalker.getInstance().walk(Stream::count) < DEEP_STACK_FRAMES) {
+            post(report);
+        } else {
+            dispatchInternal(() -> {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                post(report);
+            });
+        }
     }
 
     @Override

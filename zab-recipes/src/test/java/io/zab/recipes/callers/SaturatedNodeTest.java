@@ -135,12 +135,15 @@ class SaturatedNodeTest {
     }
 
     private void retry(int times, CompletableFuture<Throwable> last) {
-        var unused = zab.counter("c").addAndGet(1).handle((result, failure) -> {
-            if (times == 0) {
-                return last.complete(failure);
-            }
-            retry(times - 1, last);
-            return false;
-        });
+        var unused = zab.counter("c")
+                .addAndGet(1)
+                .handle((result, failure) -> {
+                    if (times == 0) {
+                        return last.complete(failure);
+                    }
+                    retry(times - 1, last);
+                    return false;
+                })
+                .exceptionally(last::complete);
     }
 }

@@ -51,4 +51,9 @@ public interface Platform {
             Thread.currentThread().interrupt();
         }
     }
+
+    /** Reports a rejection on another thread, so that a caller that retries from its stage can unwind its stack. */
+    default void deferRejection(Runnable report) {
+        dispatchInternal(report);
+    }
 }

@@ -192,7 +192,8 @@ public final class RemoteHost implements RecipeHost {
             if (lane == MountHost.Lane.DIRECT_WAITING && rejections.incrementAndGet() % DEFERRED_REJECTION_EVERY != 0) {
                 throw overloaded();
             }
-            failLater(completion, overloaded());
+            OverloadedException overload = overloaded();
+            platform.deferRejection(() -> client().runLocked(() -> completion.complete(null, overload)));
         }
     }
 
