@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
 import static io.zab.server.cli.CommandRun.expect;
+import static io.zab.server.cli.DocumentedServers.assertPageShows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("integration")
 class BadReleaseCommandsTest {
+    private static final String PAGE = "operate/bad-release.md";
+    private static final String DATA = "/var/lib/zab/data";
+
     private volatile Zxid lastSeen;
 
     private final class Sum implements TypedStateMachine<String, Long> {
@@ -72,8 +76,9 @@ class BadReleaseCommandsTest {
             Path data = root.resolve("node-" + leader);
             Path file = root.resolve("backup");
 
-            assertThat(expect(0, "record", bad, "--data", data).out())
-                    .contains("zxid: " + bad, "mount: 7", "proposer: " + leader, "six\\x1b");
+            String shown = expect(0, "record", bad, "--data", data).out();
+            assertThat(shown).contains("zxid: " + bad, "mount: 7", "proposer: " + leader, "six\\x1b");
+            assertPageShows(PAGE, "--data " + DATA, shown.replace("proposer: " + leader, "proposer: 2"));
             assertThat(expect(0, "record", bad, "--data", data, "--json", "--out", root.resolve("payload"))
                             .out())
                     .contains("\"mount\"");
@@ -83,11 +88,16 @@ class BadReleaseCommandsTest {
             assertThat(expect(1, "salvage", "--data", data, "--out", file).err())
                     .contains("--up-to")
                     .doesNotContain("gives up");
-            assertThat(expect(4, "salvage", "--data", data, "--out", file, "--up-to", good)
-                            .err())
-                    .contains("is lost", "--accept-loss-after " + good);
+            String loss = expect(4, "salvage", "--data", data, "--out", file, "--up-to", good)
+                    .err();
+            assertThat(loss).contains("is lost", "--accept-loss-after " + good);
+            assertPageShows(PAGE, "--out good.backup", loss.replace(data.toString(), DATA));
             assertThat(file).doesNotExist();
-            expect(0, "salvage", "--data", data, "--out", file, "--up-to", good, "--accept-loss-after", good);
+            String written = expect(
+                            0, "salvage", "--data", data, "--out", file, "--up-to", good, "--accept-loss-after", good)
+                    .out();
+            assertPageShows(
+                    PAGE, "good.backup --accept-loss-after 7:1233", written.replace(file.toString(), "good.backup"));
 
             cluster.restore(file);
 

@@ -64,6 +64,12 @@ final class DocumentedServers implements AutoCloseable {
         }
     }
 
+    /** Compares the page's output for the command that ends with {@code ending} with that of the caller's own run. */
+    static void assertPageShows(String page, String ending, String actual) throws IOException {
+        String documented = between(read(page), ending + "\n", "```");
+        assertThat(actual).matches(output -> new DocumentedOutput().matches(documented, output), documented);
+    }
+
     void edit(int id, String lines) {
         edits.merge(id, lines + "\n", String::concat);
     }

@@ -33,7 +33,8 @@ class HowToCommandsTest {
             servers.followPage("operate/install.md");
             servers.followPage("reference/cli.md");
             servers.followPage("reference/http-api.md");
-            servers.followPage("operate/bad-release.md");
+            servers.followSection("operate/bad-release.md", "Replicas differ");
+            servers.followPage("operate/monitor.md");
             servers.followPage("operate/operate.md");
             servers.followPage("operate/memory.md");
             servers.expect(1, "zab quota mail none", "");
@@ -80,6 +81,19 @@ class HowToCommandsTest {
                 }
             }
             servers.expect(6, "zab members", "...level 1...");
+        }
+    }
+
+    @Test
+    void heldUpgradeIsFinished() throws Exception {
+        try (DocumentedServers servers = new DocumentedServers(directory)) {
+            servers.edit(1, "zab.peers=1=zab-1:7400\nzab.hold-upgrades=true");
+            servers.systemctl(1, "start");
+            servers.expect(1, "zab put greeting hello", "1:1");
+            servers.edit(1, "zab.payload-max=2MB");
+            servers.systemctl(1, "restart");
+
+            servers.followSection("operate/upgrade.md", "Finish an upgrade");
         }
     }
 
