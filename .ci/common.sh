@@ -7,7 +7,7 @@ jar=zab-examples/target/zab-examples.jar
 # Marks the end of the last complete build.
 built=zab-examples/target/ci-built
 # Tests that mostly wait for other processes gain nothing from the optimizing JIT compiler.
-quick_jit='-Dtest.jit=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+quick_jit='-Dtest.jit=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+IgnoreUnrecognizedVMOptions'
 logs=$(mktemp -d)
 # Each run starts at a random seed. A failing seed prints the command that replays it.
 base=$(($(od -An -N5 -tu8 /dev/urandom)))

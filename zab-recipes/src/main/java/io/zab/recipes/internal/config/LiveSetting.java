@@ -116,7 +116,7 @@ final class LiveSetting<T> implements Setting<T> {
 
     private void onFirstRead(@Nullable Throwable failure) {
         firstReads.failing = failure != null;
-        if (failure != null && !store.hasConnected()) {
+        if (failure != null) {
             LOG.warn(
                     "The setting {} may be stale or have its default until this node has caught up: {}",
                     Checks.quote(key),

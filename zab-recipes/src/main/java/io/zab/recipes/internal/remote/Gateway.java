@@ -47,6 +47,7 @@ public final class Gateway {
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
     private final Set<Connection> batch = new LinkedHashSet<>();
+    private long batchDueAt;
     private boolean reading;
     private boolean closed;
 
@@ -141,13 +142,18 @@ public final class Gateway {
         if (connections.size() < BATCHING_CONNECTIONS) {
             awaitBarrier(connection);
         } else if (batch.add(connection) && batch.size() == 1) {
-            node.scheduler().after(BATCH_NANOS, () -> {
-                awaitingBarrier.addAll(batch);
-                batch.clear();
-                if (!reading) {
-                    read();
-                }
-            });
+            batchDueAt = node.scheduler().now() + BATCH_NANOS;
+            node.scheduler().at(batchDueAt, this::flushBatch);
+        } else if (node.scheduler().now() >= batchDueAt) {
+            flushBatch(); // The alarm may wait behind thousands of the node's own.
+        }
+    }
+
+    private void flushBatch() {
+        awaitingBarrier.addAll(batch);
+        batch.clear();
+        if (!reading) {
+            read();
         }
     }
 

@@ -6,6 +6,7 @@ import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
 import io.zab.Timeouts;
+import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.Platform;
@@ -16,6 +17,7 @@ import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.internal.state.Instances;
 import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.view.Query;
 import io.zab.recipes.internal.view.View;
 import io.zab.recipes.internal.view.Views;
 import java.time.Duration;
@@ -267,7 +269,14 @@ public final class RemoteHost implements RecipeHost {
 
     @Override
     public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
-        client().runLocked(() -> reads.barrier(deadline, completion));
+        if (lane == MountHost.Lane.DIRECT_WAITING) {
+            // A caller waits for it, and a server may hold a plain barrier back for a batch.
+            Completion passed =
+                    (answer, failure) -> completion.complete(failure == null ? new Zxid(mirror.zxid()) : null, failure);
+            client().runLocked(() -> reads.ask(new Query.UsedBytes(), true, deadline, passed));
+        } else {
+            client().runLocked(() -> reads.barrier(deadline, completion));
+        }
     }
 
     @Override

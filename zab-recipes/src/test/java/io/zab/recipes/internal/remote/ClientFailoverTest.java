@@ -17,6 +17,8 @@ import io.zab.recipes.internal.namespace.Namespace;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.view.View;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.time.Duration;
@@ -105,6 +107,11 @@ class ClientFailoverTest {
         var read = counter.get();
         cluster.run();
         assertThat(read).isCompleted();
+        var status = client.zab
+                .job("job", Schedule.every(TWO_LEASES), JobOptions.defaults())
+                .status();
+        cluster.run();
+        assertThat(status).isCompleted();
 
         List<Throwable> failures = new ArrayList<>();
         client.host.readBarrier(MountHost.Lane.CONTROL, TWO_LEASES, (reached, failure) -> failures.add(failure));
