@@ -3,6 +3,7 @@ package io.zab.recipes.sim;
 import io.zab.recipes.internal.job.JobRow;
 import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.internal.job.TaskStarter;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;
@@ -128,7 +129,7 @@ final class JobWorkload implements RecipeWorkload {
             end = () -> {};
             // Faults alone seldom invalidate a run between its claim and its launch.
             if (run.isLoaded() && ++launches % FAILED_LAUNCH_EVERY == 0) {
-                node.after(0, () -> onEnd.accept(new NotLaunchedException("no thread could be started")));
+                node.after(0, () -> failLaunch(started, onEnd, "no thread could be started"));
                 return;
             }
             // The task's thread may be scheduled late.
@@ -136,9 +137,17 @@ final class JobWorkload implements RecipeWorkload {
                 if (started.isValid()) {
                     perform(started, onEnd);
                 } else {
-                    onEnd.accept(new NotLaunchedException("the run was no longer valid"));
+                    failLaunch(started, onEnd, "the run was no longer valid");
                 }
             });
+        }
+
+        /** Mount version 2 cannot take a run back, so the run counts as a failed one. */
+        private void failLaunch(JobRun started, Consumer<Throwable> onEnd, String why) {
+            if (!node.zab().client().isActive(Feature.UNLAUNCHED_RUNS)) {
+                progress.onLaunch(started.token());
+            }
+            onEnd.accept(new NotLaunchedException(why));
         }
 
         private void perform(JobRun started, Consumer<Throwable> onEnd) {
