@@ -118,6 +118,7 @@ final class OperatedRun extends ThreadedRun {
         serve();
         kill(id);
         deployment.disks.remove(id);
+        repairs.onDiskReplaced(id);
         restart(id);
         serve();
     }

@@ -25,6 +25,11 @@ final class Repairs {
         return id == wrong;
     }
 
+    /** The wrong state is gone with the disk, so the next operation waits for the node's readiness again. */
+    void onDiskReplaced(int id) {
+        wrong = isWrong(id) ? NONE : wrong;
+    }
+
     /** A rollout continues as soon as its first node is ready, so a wrong node must never be. */
     void rollOutWrongRelease(int id, SplittableRandom choices) {
         Release current = run.deployment.release;
