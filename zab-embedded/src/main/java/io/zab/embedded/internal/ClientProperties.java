@@ -167,7 +167,7 @@ public final class ClientProperties {
         });
     }
 
-    /** Reads now, and again for each connection. While a rotation leaves the file unusable, the last value applies. */
+    /** Reads now, and again at each call. While a rotation leaves the file unusable, the last value applies. */
     private <T> Supplier<T> rereading(Supplier<T> reader) {
         AtomicReference<T> last = new AtomicReference<>();
         try {

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal;
 
 import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.remote.ClientViews;
 import io.zab.recipes.internal.remote.Gateway;
 import io.zab.recipes.internal.remote.Link;
 import io.zab.recipes.internal.remote.Pipe;
@@ -32,8 +33,13 @@ public final class ScriptedClient {
     /** The gateway that it dials next. */
     public Supplier<Gateway> server;
 
-    /** Its latest link. */
+    /** Its latest link that was not opened as a standby. */
     public Wire wire;
+
+    /** The gateway of its next standby link. If it is null, nobody answers that link. */
+    public Supplier<Gateway> standbyServer;
+
+    public final List<Wire> standbys = new ArrayList<>();
 
     /** True: it neither runs nor receives. */
     public boolean paused;
@@ -58,11 +64,19 @@ public final class ScriptedClient {
     }
 
     private Link dial(Link.Listener listener) {
-        wire = new Wire(new Pipe("server"), new Pipe("client"));
-        wire.up.receiver = server.get().accept(wire.down);
-        wire.down.receiver = listener;
-        wires.add(wire);
-        return wire.up;
+        Wire dialed = new Wire(new Pipe("server"), new Pipe("client"));
+        boolean standby = ClientViews.hasServer(host);
+        if (!standby) {
+            wire = dialed;
+        } else if (standbyServer == null) {
+            return dialed.up;
+        } else {
+            standbys.add(dialed);
+        }
+        dialed.up.receiver = (standby ? standbyServer : server).get().accept(dialed.down);
+        dialed.down.receiver = listener;
+        wires.add(dialed);
+        return dialed.up;
     }
 
     /** Returns whether it did anything. */

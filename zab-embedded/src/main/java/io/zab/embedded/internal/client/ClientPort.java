@@ -68,7 +68,7 @@ public final class ClientPort implements AutoCloseable {
         return port.address();
     }
 
-    /** Returns the number of authenticated connections. */
+    /** Returns the number of authenticated connections, without the standby ones. */
     public int connections() {
         return shares.connections();
     }
@@ -104,9 +104,12 @@ public final class ClientPort implements AutoCloseable {
             if (rights == null) {
                 refused.incrementAndGet();
                 socket.close("it was refused");
-            } else if (shares.add(rights.name(), socket)) {
+            } else if (accepted.isStandby()
+                    ? shares.addStandby(rights.name(), socket)
+                    : shares.add(rights.name(), socket)) {
                 socket.limitFrames(Link.FRAME_BYTES_MAX);
                 socket.watchBuffers(shares::onGrowth);
+                accepted.onAttach(() -> shares.promote(socket));
                 return SocketLink.listener(accepted, () -> shares.remove(rights.name(), socket));
             } else {
                 shed.incrementAndGet();

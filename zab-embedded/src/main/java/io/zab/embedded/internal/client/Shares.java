@@ -3,6 +3,7 @@ package io.zab.embedded.internal.client;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +13,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Divides a server's connections and socket buffers between tokens. At either limit, the token that uses most gives way,
- * so one service cannot displace a smaller one. Thread-safe.
+ * so one service cannot displace a smaller one. Standby connections give way before all others. Thread-safe.
  *
  * @param <C> a connection
  */
@@ -22,6 +23,7 @@ final class Shares<C> {
     private final ToLongFunction<C> bytes;
     private final Consumer<C> evict;
     private final Map<String, Set<C>> byToken = new HashMap<>();
+    private final Map<C, String> standbyTokens = new LinkedHashMap<>();
     private final AtomicLong growth = new AtomicLong();
     private int connections;
 
@@ -32,9 +34,26 @@ final class Shares<C> {
         this.evict = evict;
     }
 
+    /** Admits a standby connection only if that evicts no other. */
+    synchronized boolean addStandby(String token, C connection) {
+        if (connections >= connectionsMax) {
+            return false;
+        }
+        standbyTokens.put(connection, token);
+        return add(token, connection);
+    }
+
+    /** Notes that a client now uses its standby connection. */
+    synchronized void promote(C connection) {
+        standbyTokens.remove(connection);
+    }
+
     /** Returns whether the connection is admitted. It may evict the newest connection of another token. */
     synchronized boolean add(String token, C connection) {
-        if (connections >= connectionsMax) {
+        if (connections >= connectionsMax && !standbyTokens.isEmpty()) {
+            var oldest = standbyTokens.entrySet().iterator().next();
+            evict(oldest.getValue(), oldest.getKey());
+        } else if (connections >= connectionsMax) {
             var largest = Collections.max(
                     byToken.entrySet(),
                     Comparator.comparingInt(each -> each.getValue().size()));
@@ -52,14 +71,16 @@ final class Shares<C> {
     }
 
     synchronized void remove(String token, C connection) {
+        standbyTokens.remove(connection);
         byToken.computeIfPresent(token, (any, own) -> {
             connections -= own.remove(connection) ? 1 : 0;
             return own.isEmpty() ? null : own;
         });
     }
 
+    /** Returns the number of connections in use. */
     synchronized int connections() {
-        return connections;
+        return connections - standbyTokens.size();
     }
 
     /** Notes that a buffer has grown. The buffers are summed only after they have grown by an eighth of the limit. */

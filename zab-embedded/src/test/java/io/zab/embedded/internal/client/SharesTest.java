@@ -26,6 +26,19 @@ class SharesTest {
     }
 
     @Test
+    void standbyConnectionGivesWayUntilItIsUsed() {
+        add("a1");
+        add("a2");
+        assertThat(Stream.of("b1", "b2", "c1").filter(name -> shares.addStandby(name.substring(0, 1), name)))
+                .containsExactly("b1", "b2");
+        shares.promote("b1");
+        assertThat(shares.connections()).isEqualTo(3);
+
+        assertThat(Stream.of("a3", "a4").filter(this::add)).containsExactly("a3");
+        assertThat(evicted).containsExactly("b2");
+    }
+
+    @Test
     void fullBuffersCostOnlyTheTokenThatUsesMost() {
         Map.of("a1", 30L, "a2", 35L, "b1", 40L).forEach((name, bytes) -> {
             add(name);

@@ -37,6 +37,7 @@ final class Connection implements Gateway.Accepted {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STANDBY_SILENCE_NANOS = 3 * ClientSettings.DEFAULT_LEASE.toNanos();
 
     /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
     private static final int BEHIND_BYTES_MAX = 4 << 20;
@@ -60,6 +61,8 @@ final class Connection implements Gateway.Accepted {
     private final RecipeClient node;
     private final Link link;
     private volatile @Nullable Caller caller;
+    private volatile boolean standby;
+    private volatile Runnable onAttach = () -> {};
     private Phase phase = Phase.NEW;
     private String key = "";
     private int id;
@@ -80,6 +83,16 @@ final class Connection implements Gateway.Accepted {
     @Override
     public @Nullable Rights rights() {
         return isAuthenticated() ? caller().rights() : null;
+    }
+
+    @Override
+    public boolean isStandby() {
+        return standby;
+    }
+
+    @Override
+    public void onAttach(Runnable action) {
+        onAttach = action;
     }
 
     private boolean isAuthenticated() {
@@ -128,6 +141,9 @@ final class Connection implements Gateway.Accepted {
             authenticate(hello);
         } else if (phase == Phase.WELCOMED && frame instanceof Frame.Attach attach) {
             attach(attach);
+        } else if (phase == Phase.WELCOMED && standby && frame instanceof Frame.Barrier) {
+            phase = Phase.AUTHENTICATED;
+            gateway.awaitBatchedBarrier(this);
         } else if (phase != Phase.ATTACHED) {
             return phase == Phase.ATTACHING && frame.equals(new Frame.Barrier(0));
         } else if (frame instanceof Frame.Command command) {
@@ -162,6 +178,10 @@ final class Connection implements Gateway.Accepted {
             return;
         }
         Admission.Inlet commands = gateway.admission.open(rights);
+        if (commands == null && !hello.standby()) {
+            gateway.closeOneStandby(rights);
+            commands = gateway.admission.open(rights);
+        }
         if (commands == null) {
             close(
                     Frame.Reason.UNAVAILABLE,
@@ -174,6 +194,7 @@ final class Connection implements Gateway.Accepted {
                 commands,
                 new Answers(gateway, this, rights),
                 Instant.ofEpochMilli(node.host().wallMillis()));
+        standby = hello.standby();
         phase = Phase.AUTHENTICATED;
         gateway.awaitBarrier(this);
     }
@@ -187,6 +208,7 @@ final class Connection implements Gateway.Accepted {
             send(new Frame.Welcome(
                     Frame.PROTOCOL,
                     cluster,
+                    node.settings().self().value(),
                     zxid,
                     payloadBytesMax(),
                     caller().commands().windowBytes()));
@@ -205,6 +227,8 @@ final class Connection implements Gateway.Accepted {
 
     private void attach(Frame.Attach attach) {
         phase = Phase.ATTACHING;
+        standby = false;
+        onAttach.run();
         generation = attach.generation();
         key = hash(attach.secret() + "/" + attach.identity());
         List<String> namespaces = caller().rights().namespaces();
@@ -344,7 +368,7 @@ final class Connection implements Gateway.Accepted {
         return (reached, failure) -> {
             if (phase == Phase.AUTHENTICATED && reached instanceof Zxid zxid) {
                 welcome(Math.max(zxid.value(), node.state().zxid()));
-            } else if (phase == Phase.AUTHENTICATED) {
+            } else if (phase == Phase.AUTHENTICATED && !standby) {
                 close(
                         Frame.Reason.UNAVAILABLE,
                         "the server is not ready: "
@@ -353,7 +377,7 @@ final class Connection implements Gateway.Accepted {
                 int window = caller().commands().windowBytes();
                 send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax(), window));
                 caller().answers().onBarrierPassed(queries);
-            } else if (isAttached()) {
+            } else if (isAttached() || phase == Phase.AUTHENTICATED) {
                 gateway.awaitBarrier(this);
             }
         };
@@ -411,7 +435,8 @@ final class Connection implements Gateway.Accepted {
     }
 
     void countSilence(long nanos) {
-        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : HANDSHAKE_NANOS;
+        long unattached = standby ? STANDBY_SILENCE_NANOS : HANDSHAKE_NANOS;
+        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : unattached;
         if (maySend() && silentNanos >= limit) {
             close(Frame.Reason.UNAVAILABLE, "the client was silent for " + limit / 1_000_000 + " ms");
         }

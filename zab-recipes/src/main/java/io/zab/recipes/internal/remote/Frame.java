@@ -29,9 +29,13 @@ sealed interface Frame {
 
     // ---- From the client
 
-    /** @param protocol the newest version that the client speaks */
+    /**
+     * @param protocol the newest version that the client speaks
+     * @param standby whether the client already has a server, and opens this link for a later failover
+     */
     @Tag(1)
-    record Hello(int protocol, String token, Application application, String description, long leaseNanos)
+    record Hello(
+            int protocol, String token, Application application, String description, long leaseNanos, boolean standby)
             implements Frame {}
 
     /** @param identity raised by a client that must start again under a new id */
@@ -46,7 +50,7 @@ sealed interface Frame {
     @Tag(4)
     record Refute(byte[] record) implements Frame {}
 
-    /** Asks for a read barrier. With the number 0, it is only a sign of life. */
+    /** Asks for a read barrier. With the number 0, it is only a sign of life. A standby link gets a new {@link Welcome}. */
     @Tag(5)
     record Barrier(long number) implements Frame {}
 
@@ -67,7 +71,7 @@ sealed interface Frame {
 
     /** The token is valid, and the server has passed a read barrier. */
     @Tag(20)
-    record Welcome(int protocol, String cluster, long zxid, int payloadBytesMax, int commandWindowBytes)
+    record Welcome(int protocol, String cluster, int server, long zxid, int payloadBytesMax, int commandWindowBytes)
             implements Frame {}
 
     /** Views that belong to the next {@link Attached} or {@link Update}. */

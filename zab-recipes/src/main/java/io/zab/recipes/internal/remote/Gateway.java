@@ -28,6 +28,12 @@ public final class Gateway {
         /** Returns null until the client's token is accepted. */
         @Nullable
         Rights rights();
+
+        /** Returns whether the client only keeps this link for a failover. A full server closes such links first. */
+        boolean isStandby();
+
+        /** Sets what runs, under the monitor, when the client begins to use this link. */
+        void onAttach(Runnable action);
     }
 
     /** From this many connections on, a barrier for each renewal would be most of an idle server's work. */
@@ -119,6 +125,13 @@ public final class Gateway {
 
     private void closeAll(String why) {
         List.copyOf(connections).forEach(connection -> connection.close(Frame.Reason.UNAVAILABLE, why));
+    }
+
+    void closeOneStandby(Rights rights) {
+        connections.stream()
+                .filter(each -> each.isStandby() && rights.equals(each.rights()))
+                .findFirst()
+                .ifPresent(each -> each.close(Frame.Reason.UNAVAILABLE, "another client needs the connection"));
     }
 
     void forget(Connection connection) {

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client attached to a server that has a quorum. While its server passes no barrier, it dials further ones, and
- * moves to the first that passes one. So neither a frozen server behind a balancer nor a short election costs a lease.
+ * Keeps a client attached to a server that has a quorum. While its server passes no barrier, it asks the server of its
+ * standby link, then dials further ones, and moves to the first that passes one. The standby link is opened in advance,
+ * because the handshakes of all clients of a failed server can take longer than a lease.
  */
 final class Uplink {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -26,6 +27,8 @@ final class Uplink {
     private static final int SLOW_DIAL_TICKS = 4;
     private static final int ATTEMPT_TICKS = 2 * TICKS_PER_LEASE;
     private static final int ATTEMPTS_MAX = 10;
+    private static final int STANDBY_HEAD_START_TICKS = 4;
+    private static final int STANDBY_BACKOFF_TICKS_MAX = 10 * TICKS_PER_LEASE;
 
     /**
      * So many of the oldest attempts are not dropped for newer ones. All handshakes may be slow, and a balancer may have
@@ -42,6 +45,12 @@ final class Uplink {
 
     /** The only link whose views count. */
     private @Nullable Attempt chosen;
+
+    /** A link to another server. It is not among the attempts. */
+    private @Nullable Attempt standby;
+
+    private long standbyDialTick;
+    private int standbyBackoffTicks;
 
     private boolean attached;
     private String cluster = "";
@@ -127,17 +136,48 @@ final class Uplink {
             pingTick = ticks;
             chosen.link.send(Frames.encode(new Frame.Barrier(0)));
         }
-        if (!attempts.isEmpty() && ticks - attempts.get(0).begunTick >= ATTEMPT_TICKS) {
+        if (!attempts.isEmpty() && ticks - attempts.get(0).askedTick >= ATTEMPT_TICKS) {
             attempts.get(0).fail("it did not answer");
         }
+        keepStandby();
         dialIfNeeded();
     }
 
+    private void keepStandby() {
+        if (standby == null) {
+            if (isAnswering() && ticks >= standbyDialTick) {
+                standby = new Attempt(true);
+            }
+        } else if (ticks - standby.askedTick >= ATTEMPT_TICKS) {
+            standby.drop();
+        } else if (ticks - standby.askedTick >= TICKS_PER_LEASE) {
+            standby.askAgain();
+        }
+    }
+
+    /** Lets a failover end first, and spreads the handshakes of many clients over a lease. */
+    private void postponeStandby() {
+        standbyDialTick = ticks + TICKS_PER_LEASE / 2 + Math.floorMod(host.settings.processId(), TICKS_PER_LEASE);
+        standbyBackoffTicks = 1;
+    }
+
+    private boolean needsServer() {
+        return chosen == null || isSilent();
+    }
+
     private void dialIfNeeded() {
+        if (!needsServer()) {
+            return;
+        }
+        if (standby != null) {
+            standby.askAgain();
+        }
+        if (standby != null && standby.server != 0 && ticks - standby.askedTick < STANDBY_HEAD_START_TICKS) {
+            return;
+        }
         // Haste pays only while a lease can be saved, or to skip a dead address at the start.
         boolean hurry = ticks - servedTick <= TICKS_PER_LEASE && (attachments > 0 || attempts.isEmpty());
-        if ((chosen == null || isSilent())
-                && ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)
+        if (ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)
                 && attempts.stream().noneMatch(each -> each.link.awaitsProcess())) {
             dialTick = ticks;
             dial();
@@ -152,7 +192,7 @@ final class Uplink {
         if (attempts.size() == ATTEMPTS_MAX) {
             attempts.get(ATTEMPTS_KEPT).drop();
         }
-        attempts.add(new Attempt());
+        attempts.add(new Attempt(false));
     }
 
     private void onServed() {
@@ -173,26 +213,51 @@ final class Uplink {
 
     void close() {
         dropAll();
+        if (standby != null) {
+            standby.drop();
+        }
         readyUntil = 0;
         problem = "the client is closed";
     }
 
     private final class Attempt implements Link.Listener {
-        final long begunTick = ticks;
         final Link link;
-        private final long seenBefore = host.mirror.zxid();
+        long askedTick = ticks;
+
+        /** The server's id; 0 until this is a working standby link or the chosen one. */
+        int server;
+
+        private final String token = host.settings.token().get();
+        private boolean awaitsWelcome = true;
+        private long seenBefore = host.mirror.zxid();
         private List<View> parts = new ArrayList<>();
         private boolean dropped;
 
-        Attempt() {
+        Attempt(boolean asStandby) {
             ClientSettings settings = host.settings;
             link = dialer.dial(this);
             link.send(Frames.encode(new Frame.Hello(
                     Frame.PROTOCOL,
-                    settings.token().get(),
+                    token,
                     host.client().application(),
                     settings.description(),
-                    settings.lease().toNanos())));
+                    settings.lease().toNanos(),
+                    asStandby)));
+        }
+
+        /** Asks the server of the standby link for another welcome, which shows that it still has a quorum. */
+        void askAgain() {
+            if (awaitsWelcome) {
+                return;
+            }
+            if (!token.equals(host.settings.token().get())) {
+                drop();
+            } else {
+                awaitsWelcome = true;
+                askedTick = ticks;
+                seenBefore = host.mirror.zxid();
+                link.send(Frames.encode(new Frame.Barrier(0)));
+            }
         }
 
         @Override
@@ -226,7 +291,7 @@ final class Uplink {
         }
 
         private void handle(Frame frame, int bytes) {
-            if (frame instanceof Frame.Bye bye) {
+            if (frame instanceof Frame.Bye bye && !equals(standby)) {
                 onBye(bye);
             } else if (!equals(chosen)) {
                 if (frame instanceof Frame.Welcome welcome) {
@@ -272,6 +337,19 @@ final class Uplink {
         }
 
         private void onWelcome(Frame.Welcome welcome) {
+            awaitsWelcome = false;
+            if (!equals(standby) || needsServer()) {
+                choose(welcome);
+            } else if (chosen != null
+                    && welcome.server() != chosen.server
+                    && welcome.cluster().equals(cluster)) {
+                server = welcome.server();
+            } else {
+                drop();
+            }
+        }
+
+        private void choose(Frame.Welcome welcome) {
             if (attachments > 0 && !welcome.cluster().equals(cluster)) {
                 host.stopBecauseReplaced(link.address());
                 return;
@@ -283,6 +361,12 @@ final class Uplink {
                 return;
             }
             cluster = welcome.cluster();
+            server = welcome.server();
+            if (equals(standby)) {
+                standby = null;
+            } else if (standby != null && standby.server == server) {
+                standby.drop();
+            }
             attempts.remove(this);
             dropAll();
             chosen = this;
@@ -297,6 +381,7 @@ final class Uplink {
             attached = true;
             attachments++;
             unfinishedAttaches = 0;
+            postponeStandby();
             onServed();
             host.onAttached(identity, full, withParts(full.views()));
         }
@@ -313,6 +398,14 @@ final class Uplink {
         }
 
         void fail(String cause) {
+            if (!equals(standby)) {
+                report(cause);
+            }
+            drop();
+            dialIfNeeded();
+        }
+
+        private void report(String cause) {
             // A refusal explains more than another server that is down.
             problem = refused ? problem : link.address() + ": " + cause;
             long now = host.client().scheduler().now();
@@ -322,8 +415,6 @@ final class Uplink {
                 nextWarningAt = now + WARNING_GAP_NANOS;
                 LOG.warn("This client has no server, and keeps trying. {}", problem);
             }
-            drop();
-            dialIfNeeded();
         }
 
         void drop() {
@@ -333,6 +424,15 @@ final class Uplink {
             if (equals(chosen)) {
                 chosen = null;
                 attached = false;
+            } else if (equals(standby)) {
+                standby = null;
+                if (server != 0) {
+                    postponeStandby();
+                } else {
+                    // There may be no other server, as behind one forwarded port.
+                    standbyBackoffTicks = Math.min(2 * standbyBackoffTicks, STANDBY_BACKOFF_TICKS_MAX);
+                    standbyDialTick = Math.max(standbyDialTick, ticks + standbyBackoffTicks);
+                }
             }
         }
     }

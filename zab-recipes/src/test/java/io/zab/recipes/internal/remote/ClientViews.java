@@ -16,6 +16,10 @@ public final class ClientViews {
         return client.id();
     }
 
+    public static boolean hasServer(RemoteHost client) {
+        return client.uplink.isAnswering();
+    }
+
     public static List<View> installed(RemoteHost client) {
         return client.mirror.all();
     }
