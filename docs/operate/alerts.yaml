@@ -63,7 +63,7 @@ groups:
         expr: zab_clients_certificate_expiry_seconds - time() < 7 * 86400 or zab_clients_reload_failed == 1
         for: 10m
       - alert: ZabClientPortFillingUp
-        expr: zab_clients_connections / zab_clients_connections_limit > 0.6
+        expr: zab_clients_connections / zab_clients_connections_limit > 0.4
         for: 10m
       - alert: ZabZookeeperTreeNearlyFull
         expr: max by(zab_cluster) (zab_zookeeper_tree_bytes / zab_zookeeper_tree_limit_bytes) > 0.8

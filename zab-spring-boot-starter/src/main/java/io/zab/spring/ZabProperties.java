@@ -22,7 +22,7 @@ import org.springframework.util.unit.DataSize;
  * @param servers Client ports of the servers, or of their balancer, as host:port. The application then runs a client
  *     instead of a node.
  * @param token Token with which the client identifies itself to the servers.
- * @param tokenFile Path of a file with the token. The client reads it again for each connection.
+ * @param tokenFile Path of a file with the token. The client follows changes of the file.
  * @param observer Whether this node is an observer, which never votes, opens no port and needs no id.
  * @param dynamicMembership Whether the cluster admits observers and voter changes. It does by default.
  * @param followPeers Whether an edit of zab.peers changes the voters, once all listed nodes run with the new list.

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * The settings of a client.
  *
- * @param token called for each connection and about once in a lease, under the client's monitor
+ * @param token called for each connection under the client's monitor, and every few seconds without it
  * @param secret securely random, and new in each process. It proves the client's identity when it changes servers
  * @param processId another random number, which is not secret
  * @param description the host, a space and the release, for the list of instances; empty to stay out of that list

@@ -51,6 +51,7 @@ final class Uplink {
 
     private long standbyDialTick;
     private int standbyBackoffTicks;
+    private boolean readingToken;
 
     private boolean attached;
     private String cluster = "";
@@ -149,15 +150,33 @@ final class Uplink {
                 standby = new Attempt(true);
             }
         } else if (ticks - standby.askedTick >= ATTEMPT_TICKS) {
-            standby.drop();
-        } else if (ticks - standby.askedTick >= TICKS_PER_LEASE) {
+            standby.fail("it did not answer");
+        } else if (ticks - standby.askedTick >= TICKS_PER_LEASE && !standby.awaitsWelcome) {
             standby.askAgain();
+            dropIfTokenChanged(standby);
         }
+    }
+
+    /** The token may be in a file on a stalled disk, so it is read without the monitor that renewals need. */
+    private void dropIfTokenChanged(Attempt checked) {
+        if (readingToken) {
+            return;
+        }
+        readingToken = true;
+        host.dispatchInternal(() -> {
+            String current = host.settings.token().get();
+            host.client().runLocked(() -> {
+                readingToken = false;
+                if (checked.equals(standby) && isAnswering() && !checked.token.equals(current)) {
+                    checked.drop();
+                }
+            });
+        });
     }
 
     /** Lets a failover end first, and spreads the handshakes of many clients over a lease. */
     private void postponeStandby() {
-        standbyDialTick = ticks + TICKS_PER_LEASE / 2 + Math.floorMod(host.settings.processId(), TICKS_PER_LEASE);
+        standbyDialTick = ticks + TICKS_PER_LEASE + Math.floorMod(host.settings.processId(), TICKS_PER_LEASE);
         standbyBackoffTicks = 1;
     }
 
@@ -247,12 +266,7 @@ final class Uplink {
 
         /** Asks the server of the standby link for another welcome, which shows that it still has a quorum. */
         void askAgain() {
-            if (awaitsWelcome) {
-                return;
-            }
-            if (!token.equals(host.settings.token().get())) {
-                drop();
-            } else {
+            if (!awaitsWelcome) {
                 awaitsWelcome = true;
                 askedTick = ticks;
                 seenBefore = host.mirror.zxid();
@@ -291,7 +305,7 @@ final class Uplink {
         }
 
         private void handle(Frame frame, int bytes) {
-            if (frame instanceof Frame.Bye bye && !equals(standby)) {
+            if (frame instanceof Frame.Bye bye) {
                 onBye(bye);
             } else if (!equals(chosen)) {
                 if (frame instanceof Frame.Welcome welcome) {
@@ -387,9 +401,11 @@ final class Uplink {
         }
 
         private void onBye(Frame.Bye bye) {
-            identity += bye.reason() == Frame.Reason.NEW_IDENTITY && equals(chosen) ? 1 : 0;
-            refused = bye.reason() == Frame.Reason.REFUSED;
-            problem = link.address() + ": " + bye.message();
+            if (!equals(standby)) {
+                identity += bye.reason() == Frame.Reason.NEW_IDENTITY && equals(chosen) ? 1 : 0;
+                refused = bye.reason() == Frame.Reason.REFUSED;
+                problem = link.address() + ": " + bye.message();
+            }
             fail(bye.message());
         }
 
@@ -398,8 +414,13 @@ final class Uplink {
         }
 
         void fail(String cause) {
-            if (!equals(standby)) {
+            if (!equals(standby) || wrongCluster) {
                 report(cause);
+            } else if (server == 0 && standbyBackoffTicks > ATTEMPT_TICKS) {
+                LOG.warn(
+                        "This client cannot open a standby connection, and keeps trying. {}: {}",
+                        link.address(),
+                        cause);
             }
             drop();
             dialIfNeeded();
