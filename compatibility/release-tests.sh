@@ -52,7 +52,7 @@ run_tests() {
   # Tests that name the newest mount version are compiled again too, because javac has copied that constant.
   if [[ $1 == zab-recipes ]]; then
     compile -cp "$new:target/test-classes" \
-      "$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/Pipe},job/ScriptedJob}.java \
+      "$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/{ClientViews,Pipe}},job/ScriptedJob}.java \
       $(grep -rlF ReplicatedState.VERSION --include="*Test.java" --exclude-dir={internal,sim} src/test/java)
   fi
   ln -s "$root/$1/target/classes" target/classes
