@@ -36,7 +36,7 @@ public final class ScriptedClient {
     /** Its latest link that was not opened as a standby. */
     public Wire wire;
 
-    /** The gateway of its next standby link. If it is null, nobody answers that link. */
+    /** The gateway of its next standby link. If it is null, no server answers that link. */
     public Supplier<Gateway> standbyServer;
 
     public final List<Wire> standbys = new ArrayList<>();
