@@ -4,8 +4,9 @@ package io.zab;
  * Receives notifications about a node's role, readiness and failure.
  *
  * <p>Methods are called in order, one at a time, on the node's {@linkplain ZabNodeBuilder#callbackExecutor callback
- * executor}. The node's futures complete there too, so none completes while a listener method is running. Exceptions
- * thrown by a listener are logged. A listener may close the node.
+ * executor}. The node's futures complete there too, so a slow listener delays them. If it blocks for 250 ms, a future
+ * that a thread waits for completes out of turn; see {@link ZabNode}. Exceptions thrown by a listener are logged.
+ * A listener may close the node.
  *
  * <p>When a method is called, {@link ZabNode#status()} already shows the reported state or a later one. The end of one
  * state is reported before the start of the next. For example, a ready follower that becomes leader reports

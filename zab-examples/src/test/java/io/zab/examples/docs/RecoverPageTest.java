@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
 import io.zab.SalvagePlan;
+import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -29,17 +30,18 @@ class RecoverPageTest {
         return zxid;
     }
 
-    private static Zxid salvage(Path survivor, Path file) {
+    private static Zxid salvage(Path survivor, StateMachine newStateMachine, Path file) {
         Zxid zxid = Backups.salvage(
-                survivor, new KvStore(), List.of(Coordination.create().mount()), file);
+                survivor, newStateMachine, List.of(Coordination.create().mount()), file);
         return zxid;
     }
 
-    private static void salvageCorrupt(Path survivor, Path file, Predicate<String> operatorAccepts) {
+    private static void salvageCorrupt(
+            Path survivor, StateMachine newStateMachine, Path file, Predicate<String> operatorAccepts) {
         SalvagePlan plan = Backups.planSalvage(survivor);
         if (operatorAccepts.test(plan.describeLoss())) {
             var mounts = List.of(Coordination.create().mount());
-            Backups.salvage(survivor, new KvStore(), mounts, file, plan.zxid());
+            Backups.salvage(survivor, newStateMachine, mounts, file, plan.zxid());
         }
     }
 
@@ -69,9 +71,14 @@ class RecoverPageTest {
             old.get(1).counter("ids").addAndGet(42).get();
         }
 
-        assertThat(salvage(root.resolve("old"), root.resolve("salvaged"))).isGreaterThan(backedUp);
+        assertThat(salvage(root.resolve("old"), new KvStore(), root.resolve("salvaged")))
+                .isGreaterThan(backedUp);
         Files.delete(root.resolve("old/meta"));
-        salvageCorrupt(root.resolve("old"), root.resolve("confirmed"), loss -> loss.contains("meta is corrupt"));
+        salvageCorrupt(
+                root.resolve("old"),
+                new KvStore(),
+                root.resolve("confirmed"),
+                loss -> loss.contains("meta is corrupt"));
         assertThat(Backups.verify(root.resolve("confirmed"))).isEqualTo(Backups.verify(root.resolve("salvaged")));
         long epoch = restore(root.resolve("salvaged"), root.resolve("new"));
 
