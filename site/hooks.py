@@ -14,6 +14,23 @@ ROOT = Path(__file__).resolve().parent.parent
 LINK = re.compile(r"\[([^\]]*)\]\(([^)#:\s]+)(#[^)\s]*)?\)")
 JAVADOC = {folder.parents[2].name: folder for folder in sorted(ROOT.glob("zab-*/target/reports/apidocs"))}
 
+# The present address of each page that was merged or moved.
+MOVED = {
+    "docs/develop/samples.html": "docs/develop/embed.html#copy-a-whole-project",
+    "docs/develop/share-a-cluster.html": "docs/operate/clients.html#share-a-cluster",
+    "docs/develop/transport.html": "docs/reference/transport.html",
+    "docs/internals/glossary.html": "docs/glossary.html",
+    "docs/operate/clear-a-backlog.html": "docs/operate/memory.html#clear-a-backlog",
+    "docs/recipes/getting-started.html": "docs/develop/embed.html",
+}
+REDIRECT = """<!doctype html>
+<meta charset="utf-8">
+<title>This page has moved</title>
+<script>const to = new URL("{0}", location); to.hash = location.hash || to.hash; location.replace(to)</script>
+<noscript><meta http-equiv="refresh" content="0; url={0}"></noscript>
+<a href="{0}">This page has moved.</a>
+"""
+
 
 def links(page, text):
     """Returns the target of each link, as a path in the repository."""
@@ -30,7 +47,7 @@ def on_config(config):
     if not JAVADOC:
         raise PluginError("The Javadoc is missing. Run site/build.sh first.")
     index = "docs/README.md"
-    config.nav = [{"Start": [{"Overview": "README.md"}, "docs/tutorial.md", "docs/concepts.md", index, "CHANGELOG.md"]}]
+    config.nav = [{"Start": [{"Overview": "README.md"}, "docs/tutorial.md", "docs/concepts.md", "docs/glossary.md", index, "CHANGELOG.md"]}]
     for section in (ROOT / index).read_text("utf-8").split("\n## ")[1:]:
         pages = [path for path in links(index, section) if path.endswith(".md")]
         pages.sort(key=lambda path: not path.startswith("docs/"))
@@ -49,6 +66,8 @@ def on_files(files, config):
             if path.endswith(".md"):
                 pending += links(path, (ROOT / path).read_text("utf-8"))
 
+    for old, new in MOVED.items():
+        files.append(File.generated(config, old, content=REDIRECT.format(get_relative_url(new, old))))
     for sample in ROOT.glob("samples/*/pom.xml"):
         files.append(File.generated(config, f"samples/{sample.parent.name}.zip", content=zip_project(sample.parent)))
     add_folder(files, config, "mermaid", ROOT / "target/mermaid/package")

@@ -7,7 +7,7 @@ import io.zab.transport.Transport;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 
-/** Runs the level 2 conformance suite against the transport in docs/develop/transport.md. */
+/** Runs the level 2 conformance suite against the transport in docs/reference/transport.md. */
 @Tag("long")
 class DynamicCountingTransportTest extends DynamicTransportConformance {
     private final InMemoryNetwork network = new InMemoryNetwork();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples in docs/develop/transport.md. */
+/** Runs the examples in docs/reference/transport.md. */
 @Timeout(120)
 class TransportPageTest {
     /** Counts the messages that a node sends through another transport. */

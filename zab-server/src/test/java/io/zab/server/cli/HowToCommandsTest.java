@@ -36,20 +36,21 @@ class HowToCommandsTest {
             servers.followSection("operate/bad-release.md", "Replicas differ");
             servers.followPage("operate/monitor.md");
             servers.followPage("operate/operate.md");
-            servers.followPage("operate/memory.md");
+            servers.followSection("operate/memory.md", "Set the budget and quotas");
             servers.expect(1, "zab quota mail none", "");
             servers.expect(1, "zab budget default", "...256.0 MiB...");
             Properties settings = servers.serviceSettings("operate/scale-out.md");
-            settings.putAll(servers.serviceSettings("develop/share-a-cluster.md"));
+            settings.setProperty("zab.namespace", "billing");
+            settings.setProperty("zab.application", "billing");
             settings.setProperty("zab.startup-timeout", "60s");
             settings.setProperty("zab.timeouts.follower", "5s");
             try (Zab zab = Zab.start(settings)) {
                 runBillingService(zab);
-                servers.followPage("develop/share-a-cluster.md");
+                servers.followSection("operate/clients.md", "Share a cluster");
                 servers.followPage("operate/scale-out.md");
                 servers.followPage("operate/troubleshoot.md");
                 servers.followPage("operate/console.md");
-                servers.followPage("operate/clear-a-backlog.md");
+                servers.followSection("operate/memory.md", "Clear a backlog");
                 servers.systemctl(4, "stop");
             }
             servers.followPage("operate/recover.md");
