@@ -13,6 +13,7 @@ import io.zab.Transaction;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
+import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
@@ -30,14 +31,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The application of {@link EmbeddedUpgradeTest}. It also runs on the releases since 0.3.0.
+ * The application of {@link EmbeddedUpgradeTest} and {@link ClientUpgradeTest}. It also runs on the releases since 0.3.0.
  *
  * <p>Its arguments are a file to which it appends each run of its job, its {@link Features}, and its settings as
  * {@code key=value}. It answers each line of its input with one line.
@@ -49,12 +52,16 @@ final class EmbeddedNode {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    /** What the application uses. Each constant includes the earlier ones. */
+    /** What the application uses. Each constant includes the recipes of the earlier ones. */
     enum Features {
         /** The recipes of 0.3.0. */
         VERSION_2,
         /** The recipes of 0.4.0. */
         VERSION_3,
+        /** The recipes of 0.5.0. */
+        VERSION_4,
+        /** {@link Subscriptions}. The setting {@code name} names the process. */
+        CLIENT,
         /** A state machine that diverges on request. */
         DIVERGING
     }
@@ -76,6 +83,8 @@ final class EmbeddedNode {
                 node.stateMachine(new Diverging(Integer.parseInt(settings.getProperty("zab.id"))));
             }
         })) {
+            String name = settings.getProperty(features == Features.CLIENT ? "name" : "zab.id");
+            Subscriptions subscriptions = features == Features.CLIENT ? new Subscriptions(zab, name) : null;
             zab.job("tick", Schedule.every(Duration.ofMillis(200)))
                     .run(run -> Files.writeString(
                             runs,
@@ -87,7 +96,7 @@ final class EmbeddedNode {
                             mail -> zab.config()
                                     .put("sent/" + mail.value(), new byte[0])
                                     .join());
-            tenants(zab).join("pod-" + settings.getProperty("zab.id"), 1, new WorkHandler() {
+            tenants(zab).join("pod-" + name, 1, new WorkHandler() {
                 @Override
                 public void start(String item, Hold hold) {}
 
@@ -100,7 +109,12 @@ final class EmbeddedNode {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ", 2);
                 try {
-                    answers.println(answer(zab, features, words[0], words[1]));
+                    answers.println(
+                            switch (words[0]) {
+                                case "publish" -> subscriptions.publish(words[1]);
+                                case "subscriptions" -> subscriptions.describe();
+                                default -> answer(zab, features, words[0], words[1]);
+                            });
                 } catch (CompletionException e) {
                     System.err.println(line + " failed: " + e);
                     answers.println(RETRY);
@@ -121,7 +135,17 @@ final class EmbeddedNode {
                 if (features != Features.VERSION_2) {
                     version3Round(zab, argument);
                 }
+                if (features.compareTo(Features.VERSION_4) >= 0) {
+                    version4Round(zab, argument);
+                }
                 yield round(zab, argument);
+            }
+            case "free" -> zab.lock(argument).tryAcquire(Duration.ZERO).join().isPresent();
+            case "own-job" -> {
+                CompletableFuture<Boolean> ran = new CompletableFuture<>();
+                JobRunner runner = zab.job(argument, Schedule.every(SHORT)).run(run -> ran.complete(true));
+                ran.orTimeout(1, TimeUnit.MINUTES).join();
+                yield runner.stop().thenApply(done -> true).join();
             }
             case "diverge" ->
                 zab.node().propose(new byte[1]).thenApply(done -> true).join();
@@ -225,6 +249,23 @@ final class EmbeddedNode {
         if (!cause.contains("card declined")) {
             throw new AssertionError("The dead letter has the wrong cause: " + cause);
         }
+    }
+
+    private static void version4Round(Zab zab, String name) {
+        QueueOptions options = QueueOptions.defaults().maxAttempts(2).countCrashes(false);
+        WorkQueue<String> payments = zab.queue(name + "-payments", Codec.strings(), options);
+        payments.offer("declined").join();
+        for (String cause : List.of("first failure", "second failure")) {
+            payments.take(LONG, Duration.ofMinutes(1))
+                    .join()
+                    .orElseThrow()
+                    .nack(Duration.ZERO, cause)
+                    .join();
+        }
+
+        // The process reports to the cluster that it rejects this value.
+        zab.config().setting("port", Codec.longs(), 80L);
+        zab.config().put("port", new byte[1]).join();
     }
 
     private static WorkGroup tenants(Zab zab) {

@@ -1,7 +1,6 @@
 package io.zab.examples.compatibility;
 
 import static io.zab.server.ChildJvm.DEADLINE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.compatibility.EmbeddedNode.Features;
@@ -36,7 +35,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     private final Set<String> idsOfKeyedOffer = new HashSet<>();
     private String peers;
     private Path runs;
-    private Features features = Features.VERSION_3;
+    private Features features = Features.VERSION_4;
 
     @BeforeEach
     void prepare() throws IOException {
@@ -51,6 +50,12 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
+    void upgradeFromTheFourthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        features = Features.VERSION_3;
+        upgradeAndVerify(BaselineRelease.exampleJar("0.4.0"));
+    }
+
+    @Test
     void upgradeFromTheThirdReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
         features = Features.VERSION_2;
         upgradeAndVerify(BaselineRelease.exampleJar("0.3.0"));
@@ -58,7 +63,9 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
 
     @Test
     void statelessObserversOfBothVersionsWorkDuringAnUpgrade() throws Exception {
-        start(BaselineRelease.exampleJar());
+        // The upgrade is held only if the release has an older version of the recipes.
+        features = Features.VERSION_3;
+        start(BaselineRelease.exampleJar("0.4.0"));
         nodes.put(OBSERVER, launch(OBSERVER, CURRENT));
         roundOnEachNode();
 
@@ -119,6 +126,10 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
 
         upgrade();
 
+        assertNoOccurrenceStartedTwice(runs);
+    }
+
+    static void assertNoOccurrenceStartedTwice(Path runs) throws IOException {
         List<String[]> started =
                 Files.readAllLines(runs).stream().map(line -> line.split(" ")).toList();
         assertThat(started).extracting(run -> run[0]).as("occurrences").doesNotHaveDuplicates();
@@ -216,14 +227,6 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     }
 
     private String ask(int id, String command, String argument) throws IOException {
-        ChildJvm node = nodes.get(id);
-        assertThat(node.process().isAlive()).as(node::logTail).isTrue();
-        node.process()
-                .outputWriter(UTF_8)
-                .append(command + " " + argument + "\n")
-                .flush();
-        String answer = node.process().inputReader(UTF_8).readLine();
-        assertThat(answer).as(node::logTail).isNotNull();
-        return answer;
+        return ask(nodes.get(id), command, argument);
     }
 }

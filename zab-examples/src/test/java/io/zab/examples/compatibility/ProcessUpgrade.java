@@ -1,11 +1,14 @@
 package io.zab.examples.compatibility;
 
 import static io.zab.server.ChildJvm.DEADLINE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.ChildJvm;
+import io.zab.server.client.NodeClient;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,6 +128,30 @@ abstract class ProcessUpgrade {
             return leaders.size() == 1 && !leaders.contains(0);
         });
         return leaders.iterator().next();
+    }
+
+    /** Implements {@link #leaderSeenBy} for a server. */
+    static int leaderSeenAt(NodeClient http, URI api) throws InterruptedException {
+        try {
+            return http.get(api, "/health/ready", DEADLINE).status() == 200
+                            && http.get(api, "/members", DEADLINE).json().get("leader") instanceof Number leader
+                    ? leader.intValue()
+                    : 0;
+        } catch (IOException e) {
+            return 0; // The node is starting.
+        }
+    }
+
+    /** Sends a command to an {@link EmbeddedNode}, and returns its answer. */
+    static String ask(ChildJvm node, String command, String argument) throws IOException {
+        assertThat(node.process().isAlive()).as(node::logTail).isTrue();
+        node.process()
+                .outputWriter(UTF_8)
+                .append(command + " " + argument + "\n")
+                .flush();
+        String answer = node.process().inputReader(UTF_8).readLine();
+        assertThat(answer).as(node::logTail).isNotNull();
+        return answer;
     }
 
     Path home(int id) throws IOException {

@@ -66,6 +66,13 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     @Test
     void upgradeFromTheBaselineKeepsEphemeralNodesAndWatches() throws Exception {
         startWithSessions(BaselineRelease.exampleJar());
+        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
+        upgradeAndVerify();
+    }
+
+    @Test
+    void upgradeFromTheFourthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
+        startWithSessions(BaselineRelease.exampleJar("0.4.0"));
         await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_approximate_data_size"));
         upgradeAndVerify();
     }
@@ -146,14 +153,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
 
     @Override
     int leaderSeenBy(int id) throws InterruptedException {
-        try {
-            return http.get(api(id), "/health/ready", DEADLINE).status() == 200
-                            && http.get(api(id), "/members", DEADLINE).json().get("leader") instanceof Number leader
-                    ? leader.intValue()
-                    : 0;
-        } catch (IOException e) {
-            return 0; // The node is starting.
-        }
+        return leaderSeenAt(http, api(id));
     }
 
     @Override

@@ -64,11 +64,13 @@ class RecipeDataCompatibilityTest {
             assertStoredValuesAreUsed(zab);
             assertShortTimersFire(zab);
             if (!fixture.getParent().endsWith("0.2.0")) {
-                boolean version3 = !fixture.getParent().endsWith("0.3.0");
-                assertVersion2StateIsKept(cluster, version3);
-                if (version3) {
-                    assertVersion3StateIsKept(cluster);
-                }
+                assertVersion2StateIsKept(cluster, fixture.getParent().endsWith("0.4.0"));
+            }
+            if (Files.exists(root.resolve(Version3Fixture.STATE))) {
+                assertVersion3StateIsKept(cluster);
+            }
+            if (Files.exists(root.resolve(Version4Fixture.STATE))) {
+                assertVersion4StateIsKept(cluster);
             }
 
             cluster.node(1).admin().finishUpgrade(DEADLINE).join();
@@ -88,8 +90,8 @@ class RecipeDataCompatibilityTest {
         // The fixture's leases must end under the version that granted them, so no activation may overtake them.
         return TestCluster.start(
                 restored ? 1 : 3,
-                (id, builder) ->
-                        RecipeFixture.mount(builder.holdUpgrades(true), RecipeFixture.dataDir(root, id), LONG));
+                (id, builder) -> RecipeFixture.mount(
+                        builder.holdUpgrades(true), RecipeFixture.dataDir(root, id), RecipeFixture.options()));
     }
 
     /** Checks the state that no read shows. */
@@ -162,6 +164,21 @@ class RecipeDataCompatibilityTest {
                     .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version3Fixture.STATE)));
         }
         assertThat(take(Version3Fixture.reminders(cluster.get(1)))).isEqualTo("due, attempt 1");
+    }
+
+    private void assertVersion4StateIsKept(TestCluster<Coordination> cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            assertThat(Version4Fixture.describe(cluster.get(id)))
+                    .as("state of node %d", id)
+                    .containsExactlyElementsOf(Files.readAllLines(root.resolve(Version4Fixture.STATE)));
+        }
+        Coordination zab = cluster.get(1);
+        assertThat(take(Version4Fixture.payments(zab))).isEqualTo("failed once, attempt 2");
+
+        // The job's owner had only a default name, so another application takes the job over.
+        CompletableFuture<Void> ran = new CompletableFuture<>();
+        Version2Fixture.trigger(cluster, Version4Fixture.LAPSING_JOB, run -> ran.complete(null));
+        assertThat(ran).succeedsWithin(DEADLINE);
     }
 
     private static String take(WorkQueue<String> queue) {

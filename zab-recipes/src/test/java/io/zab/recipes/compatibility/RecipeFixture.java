@@ -44,9 +44,12 @@ final class RecipeFixture {
         return root.resolve("node-" + id);
     }
 
-    static Coordination mount(ZabNodeBuilder builder, Path dataDir, Duration lease) {
-        Coordination zab =
-                Coordination.create(CoordinationOptions.defaults().lease(lease).application("fixture"));
+    static CoordinationOptions options() {
+        return CoordinationOptions.defaults().lease(LONG).application("fixture");
+    }
+
+    static Coordination mount(ZabNodeBuilder builder, Path dataDir, CoordinationOptions options) {
+        Coordination zab = Coordination.create(options);
         builder.cluster("fixture").storage(Storage.directory(dataDir)).mount(zab.mount());
         return zab;
     }

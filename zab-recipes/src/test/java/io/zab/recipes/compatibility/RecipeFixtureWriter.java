@@ -7,6 +7,7 @@ import io.zab.MetricsListener;
 import io.zab.Timeouts;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
@@ -42,7 +43,10 @@ public final class RecipeFixtureWriter {
             builder.timeouts(Timeouts.defaults())
                     .snapshotEvery(SNAPSHOT_EVERY, 1L << 28)
                     .segmentBytes(64 * 1024);
-            return RecipeFixture.mount(builder, RecipeFixture.dataDir(root, id), id == 3 ? SHORT : LONG);
+            CoordinationOptions options = id == 3
+                    ? CoordinationOptions.defaults().lease(SHORT).defaultApplication("former")
+                    : RecipeFixture.options();
+            return RecipeFixture.mount(builder, RecipeFixture.dataDir(root, id), options);
         });
     }
 
@@ -93,7 +97,9 @@ public final class RecipeFixtureWriter {
         takeHolds(cluster.get(1));
         Version2Fixture.write(cluster);
         Version3Fixture.write(cluster);
+        Version4Fixture.write(cluster);
         queueWaiters(cluster.get(2));
+        Files.write(out.resolve(Version4Fixture.STATE), Version4Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version3Fixture.STATE), Version3Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version2Fixture.STATE), Version2Fixture.describe(cluster.get(1)));
         startShortTimers();

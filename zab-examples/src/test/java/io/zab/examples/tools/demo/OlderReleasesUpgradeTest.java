@@ -29,12 +29,19 @@ class OlderReleasesUpgradeTest {
     private static String first;
     private static String second;
     private static String third;
+    private static String fourth;
 
     @BeforeAll
     static void buildReleases() throws Exception {
         first = BaselineRelease.exampleJar("0.1.0").toString();
         second = BaselineRelease.exampleJar("0.2.0").toString();
         third = BaselineRelease.exampleJar("0.3.0").toString();
+        fourth = BaselineRelease.exampleJar("0.4.0").toString();
+    }
+
+    @Test
+    void upgradeFromTheFourthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(fourth, directory);
     }
 
     @Test

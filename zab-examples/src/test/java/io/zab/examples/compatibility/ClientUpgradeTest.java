@@ -1,0 +1,160 @@
+package io.zab.examples.compatibility;
+
+import static io.zab.server.ChildJvm.DEADLINE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.examples.compatibility.EmbeddedNode.Features;
+import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.ChildJvm;
+import io.zab.server.cli.CommandRun;
+import io.zab.server.client.NodeClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/**
+ * Upgrades three servers while a client of the baseline and a current client stay connected. So each client works with
+ * old servers, with a mixed cluster, and with current servers.
+ */
+@Tag("long")
+@Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
+class ClientUpgradeTest extends ProcessUpgrade {
+    private static final String TOKEN = "0123456789abcdef-upgrade";
+
+    private final NodeClient http = new NodeClient();
+    private final Map<String, ChildJvm> clients = new TreeMap<>();
+    private final List<String> mails = new ArrayList<>();
+    private final List<String> watched = new ArrayList<>();
+    private final Set<String> idsOfKeyedOffer = new HashSet<>();
+    private List<Integer> ports;
+    private Path runs;
+
+    @AfterEach
+    void killClients() throws InterruptedException {
+        for (ChildJvm client : clients.values()) {
+            client.kill();
+            client.awaitExit();
+        }
+    }
+
+    @Test
+    void oldAndNewClientsKeepTheirRecipesWhileTheServersAreUpgraded() throws Exception {
+        ports = FreePorts.find(3 * IDS.size());
+        Files.writeString(directory.resolve("tokens"), TOKEN + " client ns=* app=*");
+        runs = Files.createFile(directory.resolve("runs"));
+        start(BaselineRelease.exampleJar());
+        startClient("old", release);
+        startClient("new", CURRENT);
+
+        upgrade();
+
+        EmbeddedUpgradeTest.assertNoOccurrenceStartedTwice(runs);
+    }
+
+    private void startClient(String name, String classPath) throws IOException {
+        List<String> arguments = List.of(
+                runs.toString(),
+                Features.CLIENT.name(),
+                "name=" + name,
+                "zab.servers=" + IDS.stream().map(this::clientPort).collect(Collectors.joining(",")),
+                "zab.token=" + TOKEN,
+                "zab.tls.enabled=false",
+                "zab.recipes.lease=" + DEADLINE,
+                "zab.propose-timeout=" + DEADLINE,
+                "zab.startup-timeout=" + DEADLINE);
+        Path log = directory.resolve(name + ".log");
+        clients.put(name, new ChildJvm(classPath, EmbeddedNode.class.getName(), arguments, log, true));
+    }
+
+    @Override
+    ChildJvm launch(int id, String classPath) throws IOException {
+        String peers = IDS.stream()
+                .map(each -> each + "=127.0.0.1:" + ports.get(each - 1))
+                .collect(Collectors.joining(","));
+        List<String> arguments = new ArrayList<>(List.of("node", "--id", "" + id, "--cluster", peers));
+        arguments.addAll(List.of("--data", "" + dataDir(id), "--http", api(id).getAuthority()));
+        arguments.addAll(List.of("--client-port", clientPort(id), "--client-plaintext", "--until-stdin-closes"));
+        arguments.addAll(List.of("--client-tokens", "" + directory.resolve("tokens")));
+        return new ChildJvm(classPath, "io.zab.examples.Main", arguments, home(id).resolve("log"), false);
+    }
+
+    @Override
+    int leaderSeenBy(int id) throws InterruptedException {
+        return leaderSeenAt(http, api(id));
+    }
+
+    /** Sets a quota through the server, and lets both clients use the recipes through the servers of their choice. */
+    @Override
+    boolean tryRound(int id, String name) throws Exception {
+        for (String client : clients.keySet()) {
+            String mail = name + "-" + client;
+            String answer = ask(clients.get(client), "round", mail);
+            if (answer.equals(EmbeddedNode.RETRY)) {
+                return false;
+            }
+            mails.addAll(List.of(mail, mail + "-timed"));
+            idsOfKeyedOffer.add(answer);
+        }
+        return new CommandRun("quota", "shop", 10 + id + "MB", "--server", "" + api(id)).status() == 0;
+    }
+
+    @Override
+    void verifyStep() throws Exception {
+        assertThat(idsOfKeyedOffer).hasSize(1);
+        for (String mail : mails) {
+            await("the delivery of " + mail, () -> confirms("old", "sent", mail));
+        }
+        await("an owner for each item", () -> confirms("new", "owned", ""));
+        await(
+                "a purge",
+                () -> new CommandRun("queue", "purge", "failing", "--yes", "--server", "" + api(1)).status() == 0);
+        for (String client : clients.keySet()) {
+            String other = client.equals("old") ? "new" : "old";
+            assertThat(ask(clients.get(other), "free", client)).isEqualTo("false");
+
+            String step = "" + watched.size();
+            watched.add("steps/" + step);
+            await("a write of the " + other + " client", () -> confirms(other, "publish", step));
+            String expected = "holds true, setting " + step + ", watched " + watched;
+            await(expected, () -> ask(clients.get(client), "subscriptions", "").equals(expected));
+
+            await("a job on the " + client + " client", () -> confirms(client, "own-job", "job-" + step));
+        }
+        long before = Files.size(runs);
+        await("a further run of the shared job", () -> Files.size(runs) > before);
+    }
+
+    @Override
+    void assertEqualState() throws Exception {
+        await("the job's pause", () -> confirms("old", "pause", ""));
+        EqualState.assertOn(IDS.size(), id -> EqualState.backup(http, api(id)));
+        await("the end of the job's pause", () -> confirms("new", "resume", ""));
+    }
+
+    private boolean confirms(String client, String command, String argument) throws IOException {
+        return Boolean.parseBoolean(ask(clients.get(client), command, argument));
+    }
+
+    private String clientPort(int id) {
+        return "127.0.0.1:" + ports.get(2 + id);
+    }
+
+    private URI api(int id) {
+        return URI.create("http://127.0.0.1:" + ports.get(5 + id));
+    }
+}
