@@ -1,4 +1,4 @@
-# Three servers, for the namespace zab. docs/operate/kubernetes.md has the steps and explains the settings.
+# Three servers, for the namespace zab. docs/operate/kubernetes.md has the steps.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples in docs/operate/recover.md. The restore waits for the real clock. */
+/** The examples in docs/operate/recover.md and docs/reference/recovery.md. The restore waits for the real clock. */
 @Timeout(120)
 @Tag("long")
 class RecoverPageTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the Java examples and the OpenSSL commands of docs/operate/secure.md. */
+/** Runs the OpenSSL commands of docs/operate/secure.md and the Java of docs/reference/security.md. */
 @Tag("long")
 @Timeout(180)
 class SecurePageTest {
