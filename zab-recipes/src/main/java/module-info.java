@@ -15,47 +15,50 @@ module io.zab.recipes {
     exports io.zab.recipes.lock;
     exports io.zab.recipes.queue;
     exports io.zab.recipes.work;
-    exports io.zab.recipes.internal to
+    exports io.zab.recipes.internal.format to
+            io.zab.embedded,
+            io.zab.spring;
+    exports io.zab.recipes.internal.node to
+            io.zab.embedded;
+    exports io.zab.recipes.internal.node.console to
             io.zab.embedded,
             io.zab.micrometer,
+            io.zab.spring;
+    exports io.zab.recipes.internal.node.gateway to
+            io.zab.embedded;
+    exports io.zab.recipes.internal.process to
+            io.zab.embedded,
+            io.zab.micrometer,
+            io.zab.spring;
+    exports io.zab.recipes.internal.process.queue to
             io.zab.spring;
     exports io.zab.recipes.internal.remote to
             io.zab.embedded,
             io.zab.spring;
-    exports io.zab.recipes.internal.client to
-            io.zab.embedded,
-            io.zab.micrometer,
-            io.zab.spring;
-    exports io.zab.recipes.internal.console to
-            io.zab.micrometer,
-            io.zab.embedded,
-            io.zab.spring;
-    exports io.zab.recipes.internal.queue to
-            io.zab.spring;
-    exports io.zab.recipes.internal.state to
-            io.zab.spring;
 
     // Codec.records reads these packages' commands and rows by reflection.
-    opens io.zab.recipes.internal.barrier to
+    opens io.zab.recipes.internal.format to
             io.zab;
-    opens io.zab.recipes.internal.config to
+    opens io.zab.recipes.internal.format.command to
             io.zab;
-    opens io.zab.recipes.internal.counter to
-            io.zab;
-    opens io.zab.recipes.internal.job to
-            io.zab;
-    opens io.zab.recipes.internal.latch to
-            io.zab;
-    opens io.zab.recipes.internal.lock to
-            io.zab;
-    opens io.zab.recipes.internal.queue to
-            io.zab;
-    opens io.zab.recipes.internal.remote to
+    opens io.zab.recipes.internal.format.config to
             io.zab;
     opens io.zab.recipes.internal.state to
             io.zab;
-    opens io.zab.recipes.internal.view to
+    opens io.zab.recipes.internal.state.barrier to
             io.zab;
-    opens io.zab.recipes.internal.work to
+    opens io.zab.recipes.internal.state.config to
+            io.zab;
+    opens io.zab.recipes.internal.state.counter to
+            io.zab;
+    opens io.zab.recipes.internal.state.job to
+            io.zab;
+    opens io.zab.recipes.internal.state.latch to
+            io.zab;
+    opens io.zab.recipes.internal.state.lock to
+            io.zab;
+    opens io.zab.recipes.internal.state.queue to
+            io.zab;
+    opens io.zab.recipes.internal.state.work to
             io.zab;
 }

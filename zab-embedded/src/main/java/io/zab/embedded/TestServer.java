@@ -4,7 +4,7 @@ import io.zab.StartException;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.node.gateway.Rights;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
-import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;

@@ -1,9 +1,9 @@
 package io.zab.recipes;
 
-import io.zab.recipes.internal.namespace.Namespace;
-import io.zab.recipes.internal.state.Application;
-import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Refusal;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;

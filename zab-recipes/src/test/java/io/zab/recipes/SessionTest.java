@@ -8,7 +8,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.state.Timers;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.queue.QueueOptions;

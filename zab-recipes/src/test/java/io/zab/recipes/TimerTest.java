@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.RecipeClient;
-import io.zab.recipes.internal.client.StateListener;
-import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.queue.QueueState;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.io.IOException;

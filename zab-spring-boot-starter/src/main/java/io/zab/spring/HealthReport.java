@@ -8,7 +8,7 @@ import io.zab.ReplicaComparison;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.ManagedNode;
-import io.zab.recipes.internal.console.Conflicts;
+import io.zab.recipes.internal.process.Conflicts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.zab.spring;
 
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.queue.PreparedOffer;
-import io.zab.recipes.internal.queue.QueueHandle;
+import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;

@@ -12,7 +12,7 @@ import io.zab.embedded.Zab;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
-import io.zab.recipes.internal.console.Listings;
+import io.zab.recipes.internal.node.console.Listings;
 import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.JobStatus;
 import io.zab.spring.AnnotatedMethodsTest.Events;

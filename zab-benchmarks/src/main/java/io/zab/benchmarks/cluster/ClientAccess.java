@@ -3,7 +3,7 @@ package io.zab.benchmarks.cluster;
 import io.zab.benchmarks.load.Waits;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ClientPort;
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.node.gateway.Rights;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.zab.recipes.barrier;
 
-import io.zab.recipes.internal.client.BlockingCalls;
+import io.zab.recipes.internal.process.BlockingCalls;
 import io.zab.recipes.lock.FencedLock;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 /**
- * Internal: assembles the recipes. {@link io.zab.recipes.internal.Engine} has no clock or I/O of its own, so the
- * simulator can run it. {@link io.zab.recipes.internal.RecipeMount} runs it on a real node.
+ * Internal: the recipes in five layers. Each layer uses only those that its package names, and {@code ArchitectureTest}
+ * enforces that.
  */
 @NullMarked
 package io.zab.recipes.internal;

@@ -1,6 +1,6 @@
 package io.zab.recipes.job;
 
-import io.zab.recipes.internal.job.FixedDelay;
+import io.zab.recipes.internal.process.job.FixedDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

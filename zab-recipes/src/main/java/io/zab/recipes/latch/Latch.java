@@ -1,7 +1,7 @@
 package io.zab.recipes.latch;
 
 import io.zab.ZabNode;
-import io.zab.recipes.internal.client.BlockingCalls;
+import io.zab.recipes.internal.process.BlockingCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -4,7 +4,7 @@ import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
-import io.zab.recipes.internal.client.BlockingCalls;
+import io.zab.recipes.internal.process.BlockingCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

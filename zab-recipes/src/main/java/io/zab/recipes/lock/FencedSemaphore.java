@@ -1,7 +1,7 @@
 package io.zab.recipes.lock;
 
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.client.BlockingCalls;
+import io.zab.recipes.internal.process.BlockingCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.zab.recipes.queue;
 import io.zab.ZabNode;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.client.BlockingCalls;
+import io.zab.recipes.internal.process.BlockingCalls;
 import io.zab.recipes.lock.FencedLock;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,7 +9,7 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.job.TaskStarter;
+import io.zab.recipes.internal.process.job.TaskStarter;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.Schedule;

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal;
 
 import io.zab.concurrent.StageExecutor;
-import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.process.RecipeHost;
 
 /** Completes futures through a single-threaded test host's {@code dispatch}. */
 public final class DispatchingStages extends StageExecutor {

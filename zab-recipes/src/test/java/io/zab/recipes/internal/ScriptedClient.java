@@ -1,9 +1,10 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.gateway.Gateway;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.remote.ClientSettings;
 import io.zab.recipes.internal.remote.ClientViews;
-import io.zab.recipes.internal.remote.Gateway;
-import io.zab.recipes.internal.remote.Link;
 import io.zab.recipes.internal.remote.Pipe;
 import io.zab.recipes.internal.remote.RemoteHost;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.state.NameOrigins.Origin;
 import java.io.IOException;
 import java.time.Duration;

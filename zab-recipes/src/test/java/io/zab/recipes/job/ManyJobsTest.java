@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.process.RecipeClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.zab.recipes.job;
 
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.job.RunnerClient;
-import io.zab.recipes.internal.job.TaskStarter;
+import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.TaskStarter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.job.RunnerClient;
+import io.zab.recipes.internal.process.job.RunnerClient;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.zab.recipes.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.job.TaskStarter.NotLaunchedException;
+import io.zab.recipes.internal.process.job.TaskStarter.NotLaunchedException;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.process.SessionHold;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.zab.recipes.sim;
 
 import io.zab.Codec;
-import io.zab.recipes.internal.job.JobCommand;
-import io.zab.recipes.internal.job.TaskStarter;
-import io.zab.recipes.internal.state.Application;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.process.job.TaskStarter;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;

@@ -1,8 +1,8 @@
 package io.zab.recipes.sim;
 
 import io.zab.collect.PersistentMap;
-import io.zab.recipes.internal.queue.Message;
-import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Message;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

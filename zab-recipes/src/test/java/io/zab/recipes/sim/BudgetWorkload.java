@@ -1,7 +1,7 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.List;
 import java.util.Map;

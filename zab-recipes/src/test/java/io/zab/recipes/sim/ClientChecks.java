@@ -2,11 +2,11 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.Zxid;
+import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.remote.ClientViews;
 import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.view.View;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

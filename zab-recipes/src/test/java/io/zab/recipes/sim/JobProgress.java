@@ -1,9 +1,9 @@
 package io.zab.recipes.sim;
 
 import io.zab.Codec;
-import io.zab.recipes.internal.job.JobCommand;
-import io.zab.recipes.internal.job.JobRow;
-import io.zab.recipes.internal.job.UnlaunchedRuns;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.state.job.UnlaunchedRuns;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -1,9 +1,9 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.job.JobRow;
-import io.zab.recipes.internal.job.RunnerClient;
-import io.zab.recipes.internal.job.TaskStarter;
-import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.TaskStarter;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRun;

@@ -1,7 +1,7 @@
 package io.zab.recipes.sim;
 
 import io.zab.Codec;
-import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.state.Sessions;
 
 /**

@@ -2,7 +2,7 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
-import io.zab.recipes.internal.console.Purge;
+import io.zab.recipes.internal.node.console.Purge;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;

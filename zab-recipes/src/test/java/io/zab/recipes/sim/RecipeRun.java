@@ -7,7 +7,7 @@ import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.protocol.PeerSettings;
 import io.zab.recipes.NameConflictException;
-import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;

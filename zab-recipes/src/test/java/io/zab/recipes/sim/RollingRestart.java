@@ -2,7 +2,7 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
-import io.zab.recipes.internal.queue.Message;
+import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.testkit.sim.RunControl;

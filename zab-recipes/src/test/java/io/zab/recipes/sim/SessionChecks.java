@@ -2,9 +2,9 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.Zxid;
-import io.zab.recipes.internal.client.Lease;
-import io.zab.recipes.internal.client.RecipeClient;
-import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.internal.process.Lease;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.Timers;
 import java.util.HashMap;

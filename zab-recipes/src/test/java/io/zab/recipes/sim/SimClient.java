@@ -1,12 +1,12 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.client.RecipeHost;
-import io.zab.recipes.internal.client.StateListener;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.gateway.Rights;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.remote.ClientSettings;
-import io.zab.recipes.internal.remote.Link;
 import io.zab.recipes.internal.remote.Pipe;
 import io.zab.recipes.internal.remote.RemoteHost;
-import io.zab.recipes.internal.remote.Rights;
 import java.util.List;
 import java.util.UUID;
 

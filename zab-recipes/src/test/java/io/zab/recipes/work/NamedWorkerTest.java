@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.MountHost;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.SessionHold;
-import io.zab.recipes.internal.work.WorkCommand;
-import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.internal.format.command.WorkCommand;
+import io.zab.recipes.internal.process.SessionHold;
+import io.zab.recipes.internal.state.work.WorkState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.zab.server.access;
 
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.embedded.internal.client.TokenText;
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.node.gateway.Rights;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

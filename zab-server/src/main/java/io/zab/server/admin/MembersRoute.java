@@ -8,7 +8,7 @@ import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.ClusterOperations;
-import io.zab.recipes.internal.console.Audit;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.runtime.WrongLeaderException;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;

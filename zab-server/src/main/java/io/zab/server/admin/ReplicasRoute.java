@@ -6,7 +6,7 @@ import io.zab.ReplicaComparison;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.admin.ClusterOperations;
 import io.zab.embedded.internal.admin.ClusterOperations.Compared;
-import io.zab.recipes.internal.console.Audit;
+import io.zab.recipes.internal.node.console.Audit;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;

@@ -1,7 +1,7 @@
 package io.zab.server.cli;
 
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.console.Listings;
+import io.zab.recipes.internal.node.console.Listings;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;

@@ -2,7 +2,7 @@ package io.zab.server.page;
 
 import io.zab.PeerId;
 import io.zab.recipes.Overview;
-import io.zab.recipes.internal.console.ScheduleText;
+import io.zab.recipes.internal.node.console.ScheduleText;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.work.Assignment;

@@ -1,7 +1,7 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.console.Operations;
+import io.zab.recipes.internal.node.console.Operations;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;

@@ -6,7 +6,7 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.console.Operations;
+import io.zab.recipes.internal.node.console.Operations;
 import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;

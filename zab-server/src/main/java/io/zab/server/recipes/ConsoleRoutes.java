@@ -1,10 +1,10 @@
 package io.zab.server.recipes;
 
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.console.Listings;
-import io.zab.recipes.internal.console.Operations;
-import io.zab.recipes.internal.console.OperatorAction;
-import io.zab.recipes.internal.console.Purge;
+import io.zab.recipes.internal.node.console.Listings;
+import io.zab.recipes.internal.node.console.Operations;
+import io.zab.recipes.internal.node.console.OperatorAction;
+import io.zab.recipes.internal.node.console.Purge;
 import io.zab.server.http.Gate;
 import io.zab.server.http.Need;
 import io.zab.server.http.Request;

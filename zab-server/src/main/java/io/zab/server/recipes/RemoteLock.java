@@ -3,7 +3,7 @@ package io.zab.server.recipes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.console.Operations;
+import io.zab.recipes.internal.node.console.Operations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.zab.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.node.gateway.Rights;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,7 +8,7 @@ import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.TextCodecs;
-import io.zab.recipes.internal.client.LocalProcess;
+import io.zab.recipes.internal.process.LocalProcess;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;

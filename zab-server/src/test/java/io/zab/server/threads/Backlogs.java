@@ -2,8 +2,8 @@ package io.zab.server.threads;
 
 import io.zab.Codec;
 import io.zab.recipes.LimitExceededException;
-import io.zab.recipes.internal.console.Operations;
-import io.zab.recipes.internal.console.OperatorAction;
+import io.zab.recipes.internal.node.console.Operations;
+import io.zab.recipes.internal.node.console.OperatorAction;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.zab.server.threads;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.client.ClientPort;
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.testkit.transport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.zab.spring.shedlock;
 
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.console.Conflicts;
+import io.zab.recipes.internal.process.Conflicts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.Zxid;
-import io.zab.recipes.internal.console.Audit;
+import io.zab.recipes.internal.node.console.Audit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.zab.embedded.internal.client;
 
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.Engine;
-import io.zab.recipes.internal.remote.Gateway;
-import io.zab.recipes.internal.remote.Link;
-import io.zab.recipes.internal.remote.Rights;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.gateway.Gateway;
+import io.zab.recipes.internal.node.gateway.Rights;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.transport.netty.frames.FramePort;
 import io.zab.transport.netty.frames.FrameSocket;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.zab.embedded.internal.client;
 
-import io.zab.recipes.internal.remote.Link;
+import io.zab.recipes.internal.format.Link;
 import io.zab.transport.netty.frames.FrameSocket;
 import org.jspecify.annotations.Nullable;
 

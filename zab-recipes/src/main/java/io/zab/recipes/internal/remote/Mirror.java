@@ -1,14 +1,16 @@
 package io.zab.recipes.internal.remote;
 
 import io.zab.MountHost;
-import io.zab.recipes.internal.client.RecipeHost;
-import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.node.gateway.Publisher;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.view.Answer;
-import io.zab.recipes.internal.view.Query;
-import io.zab.recipes.internal.view.View;
-import io.zab.recipes.internal.view.Views;
-import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.internal.state.work.WorkState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

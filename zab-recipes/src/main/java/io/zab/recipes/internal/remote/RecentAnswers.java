@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.view.Answer;
-import io.zab.recipes.internal.view.Query;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Query;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.client.RecipeHost;
-import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Scheduler;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

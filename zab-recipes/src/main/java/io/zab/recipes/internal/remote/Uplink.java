@@ -1,8 +1,11 @@
 package io.zab.recipes.internal.remote;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.view.View;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,6 @@
-/** Clients without a node, and the gateway that serves them. Nothing here has a thread or a socket. */
+/**
+ * Runs the recipes in a client of a server. This layer uses {@code format} and {@code process}, so it has no state to read.
+ */
 @NullMarked
 package io.zab.recipes.internal.remote;
 

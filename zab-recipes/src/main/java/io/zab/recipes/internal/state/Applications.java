@@ -1,6 +1,9 @@
 package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Refusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -4,6 +4,9 @@ import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

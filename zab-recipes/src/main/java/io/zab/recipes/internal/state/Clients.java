@@ -3,6 +3,8 @@ package io.zab.recipes.internal.state;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.Tag;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

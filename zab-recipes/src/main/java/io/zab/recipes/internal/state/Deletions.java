@@ -1,6 +1,8 @@
 package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Refusal;
 import java.util.List;
 
 /**

@@ -4,6 +4,7 @@ import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Refusal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

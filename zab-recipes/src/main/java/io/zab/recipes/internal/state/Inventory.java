@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.ClaimId;
 import java.util.Locale;
 import java.util.function.BiPredicate;
 import java.util.function.Function;

@@ -2,7 +2,11 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.view.View;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.RecordInput;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

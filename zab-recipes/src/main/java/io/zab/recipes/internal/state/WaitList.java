@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.ClaimId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;

@@ -2,9 +2,11 @@ package io.zab.recipes.internal.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.recipes.internal.state.Result;
-import io.zab.recipes.internal.view.Query;
-import io.zab.recipes.internal.view.View;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.View;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -7,6 +7,8 @@ import io.zab.Codec;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import java.time.Duration;

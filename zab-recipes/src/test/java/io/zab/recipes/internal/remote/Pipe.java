@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.Link;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

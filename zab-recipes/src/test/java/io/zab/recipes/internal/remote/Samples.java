@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Builds values of the records that clients and servers exchange. */
-final class Samples {
+public final class Samples {
     /** Chooses a value for a component of a plain type, or the record for a sealed one. Null asks for the default. */
-    interface Chooser {
+    public interface Chooser {
         Object choose(Class<?> type, String component);
     }
 
     private Samples() {}
 
-    static List<Class<?>> recordsOf(Class<?> type) {
+    public static List<Class<?>> recordsOf(Class<?> type) {
         return type.isRecord()
                 ? List.of(type)
                 : Arrays.stream(type.getPermittedSubclasses())
@@ -31,7 +31,7 @@ final class Samples {
     }
 
     /** The defaults depend on the components' names, so that two swapped components give other bytes. */
-    static Object of(Type type, String name, Chooser chooser) {
+    public static Object of(Type type, String name, Chooser chooser) {
         if (type instanceof ParameterizedType generic) {
             Object first = of(generic.getActualTypeArguments()[0], name, chooser);
             if (generic.getRawType() == Map.class) {

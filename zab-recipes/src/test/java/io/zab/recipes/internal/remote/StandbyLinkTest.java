@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.node.gateway.ClientInfo;
+import io.zab.recipes.internal.node.gateway.Rights;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.zab.recipes.internal.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
-import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.work.WorkOptions;
 import java.io.ByteArrayInputStream;

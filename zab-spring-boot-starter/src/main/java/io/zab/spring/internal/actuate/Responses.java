@@ -3,7 +3,7 @@ package io.zab.spring.internal.actuate;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.ResultLostException;
-import io.zab.recipes.internal.console.RefusedException;
+import io.zab.recipes.internal.node.console.RefusedException;
 import java.security.Principal;
 import java.time.Duration;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.zab.spring.internal.method;
 
 import io.zab.embedded.internal.Key;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.Engine;
-import io.zab.recipes.internal.client.Scope;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.Scope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.zab.spring.internal.method;
 
 import io.zab.embedded.internal.Key;
-import io.zab.recipes.internal.client.Interrupts;
+import io.zab.recipes.internal.process.Interrupts;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,7 +1,7 @@
 package io.zab.spring.internal.send;
 
-import io.zab.recipes.internal.queue.PreparedOffer;
-import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.process.queue.PreparedOffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.zab.spring.internal.send;
 
-import io.zab.recipes.internal.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.PreparedOffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.zab.spring.internal.transaction;
 
-import io.zab.recipes.internal.client.Interrupts;
+import io.zab.recipes.internal.process.Interrupts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;

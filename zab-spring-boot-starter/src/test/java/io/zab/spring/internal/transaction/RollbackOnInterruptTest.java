@@ -3,7 +3,7 @@ package io.zab.spring.internal.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.recipes.internal.client.Interrupts;
+import io.zab.recipes.internal.process.Interrupts;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;

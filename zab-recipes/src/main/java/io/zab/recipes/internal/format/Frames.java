@@ -1,0 +1,47 @@
+package io.zab.recipes.internal.format;
+
+import io.zab.Codec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/** Encodes frames, and divides views among them. */
+public final class Frames {
+    private static final Codec<Frame> CODEC = Codec.records(Frame.class);
+    private static final Codec<View> VIEWS = Codec.records(View.class);
+
+    /** A frame ends with the view that exceeds this size. */
+    private static final int PART_BYTES = 64 << 10;
+
+    private Frames() {}
+
+    public static byte[] encode(Frame frame) {
+        return encode(CODEC, frame);
+    }
+
+    public static Frame decode(byte[] bytes) throws IOException {
+        return CODEC.decode(bytes);
+    }
+
+    /** Takes the views for one frame. */
+    public static List<View> nextPart(Iterator<? extends View> views) {
+        List<View> part = new ArrayList<>();
+        int bytes = 0;
+        while (views.hasNext() && bytes < PART_BYTES) {
+            View view = views.next();
+            part.add(view);
+            bytes += views.hasNext() ? encode(VIEWS, view).length : 0;
+        }
+        return part;
+    }
+
+    private static <T> byte[] encode(Codec<T> codec, T value) {
+        try {
+            return codec.encode(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.zab.recipes.internal.format.command;
+
+import io.zab.Tag;
+
+/** The commands that mount version 2 adds to the queues. An offer or take may name any bounds, which apply to it. */
+public sealed interface OwnBoundsCommand {
+    @Tag(1)
+    record Offer(QueueCommand.Offer offer) implements OwnBoundsCommand {}
+
+    @Tag(2)
+    record KeyedOffer(QueueCommand.Offer offer, String key, long retentionNanos, int maxKeys)
+            implements OwnBoundsCommand {}
+
+    @Tag(3)
+    record Take(QueueCommand.Take take) implements OwnBoundsCommand {}
+
+    @Tag(4)
+    record Cancel(String queue, long id) implements OwnBoundsCommand {}
+}

@@ -1,0 +1,109 @@
+package io.zab.recipes.internal.format.config;
+
+import io.zab.Zxid;
+import io.zab.collect.PersistentMap;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.state.config.ChangeLog;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The store at one moment. Immutable, so it can be read without the client's monitor.
+ *
+ * @param revision every change up to this zxid is included, and no later one
+ * @param trimmedThrough the change log lacks changes at or before this revision
+ */
+public record ConfigView(
+        PersistentMap<String, KeyHistory> keys, ChangeLog.View log, long revision, long trimmedThrough) {
+    /** A restore that relies on the clock skips at least this many epochs. */
+    private static final long RESTORE_EPOCHS_MIN = 1_000;
+
+    private static final Comparator<KeyChange> BY_KEY = Comparator.comparing(KeyChange::key);
+
+    public record KeyChange(String key, Version before, Version after) {}
+
+    /**
+     * One entry of the change log.
+     *
+     * @param changes in key order
+     * @param charge includes the history of the keys that it deletes, which lives as long as this entry
+     * @param deletes whether it deletes a key. This spares trimming a visit to the changes
+     */
+    public record Revision(long zxid, List<KeyChange> changes, long charge, boolean deletes) {
+        public static Revision of(long zxid, List<KeyChange> changes, long charge) {
+            boolean deletes = false;
+            for (KeyChange change : changes) {
+                deletes |= !change.after().present();
+            }
+            return new Revision(zxid, changes, charge, deletes);
+        }
+
+        public List<Change> under(String prefix) {
+            int found =
+                    Collections.binarySearch(changes, new KeyChange(prefix, Version.ABSENT, Version.ABSENT), BY_KEY);
+            int from = found >= 0 ? found : -found - 1;
+            int to = from;
+            while (to < changes.size() && changes.get(to).key().startsWith(prefix)) {
+                to++;
+            }
+            if (from == to) {
+                return List.of();
+            }
+            return changes.subList(from, to).stream()
+                    .map(change -> new Change(
+                            change.key(),
+                            zxid,
+                            change.before().toEntry(change.key()),
+                            change.after().toEntry(change.key())))
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns whether a revision may belong to writes that a restore has lost. Such a revision lies between two
+     * revisions of this store whose epochs are far apart, and before the epoch of the later one. The answer is also yes
+     * for some revisions that were not lost, if no key changed between them and the next election.
+     */
+    public boolean mayHaveLost(long seen) {
+        Revision later = log.after(seen);
+        long before = Math.max(trimmedThrough, log.floor(seen));
+        long after = later == null ? revision : later.zxid();
+        return seen > before && epoch(seen) < epoch(after) && epoch(after) - epoch(before) >= RESTORE_EPOCHS_MIN;
+    }
+
+    private static long epoch(long revision) {
+        return new Zxid(revision).epoch();
+    }
+
+    public Optional<Entry> get(String key) {
+        KeyHistory history = keys.get(key);
+        return history == null ? Optional.empty() : history.current().toEntry(key);
+    }
+
+    public List<Entry> history(String key) {
+        KeyHistory history = keys.get(key);
+        return history == null
+                ? List.of()
+                : history.versions().stream()
+                        .flatMap(version -> version.toEntry(key).stream())
+                        .toList();
+    }
+
+    public List<Entry> list(String prefix, String afterKey, int max) {
+        List<Entry> entries = new ArrayList<>();
+        for (PersistentMap.Node<String, KeyHistory> row :
+                keys.from(afterKey.compareTo(prefix) > 0 ? afterKey : prefix)) {
+            if (entries.size() == max || !row.key().startsWith(prefix)) {
+                break;
+            }
+            if (!row.key().equals(afterKey)) {
+                row.value().current().toEntry(row.key()).ifPresent(entries::add);
+            }
+        }
+        return Collections.unmodifiableList(entries);
+    }
+}

@@ -1,5 +1,0 @@
-/** Internal: latches. */
-@NullMarked
-package io.zab.recipes.internal.latch;
-
-import org.jspecify.annotations.NullMarked;

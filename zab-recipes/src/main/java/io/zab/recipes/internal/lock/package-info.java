@@ -1,5 +1,0 @@
-/** Internal: locks, read-write locks, semaphores and elections. */
-@NullMarked
-package io.zab.recipes.internal.lock;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.queue.QueueState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs a new dead letter on the leader and on its last consumer's node. A node that replays its log is neither. */
+public final class DeadLetterLog implements QueueState.DeathListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    private final RecipeClient client;
+
+    public DeadLetterLog(RecipeClient client) {
+        this.client = client;
+    }
+
+    @Override
+    public void onDied(long id, Message leased, String cause) {
+        if (client.isLeading() || leased.taker().session() == client.session().id()) {
+            LOG.warn(
+                    "Message {} of {} is a dead letter after attempt {}. Redrive or discard it. Cause: {}",
+                    id,
+                    Kind.QUEUE.named(leased.queue()),
+                    leased.attempts(),
+                    cause);
+        }
+    }
+}

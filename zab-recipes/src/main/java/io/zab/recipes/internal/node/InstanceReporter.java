@@ -1,0 +1,135 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.Instances;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node's row in {@link Instances} current, and on the leader removes the rows of nodes that have gone. A node
+ * without an application, a namespace, a session or a rejected setting has no row. Runs under the client's monitor.
+ */
+public final class InstanceReporter implements StateListener {
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int NODE_ID_MAX = 65_535;
+
+    private final RecipeClient client;
+    private final Instances instances;
+    private final Supplier<String> host;
+    private final String version;
+    private Map<Integer, Long> absentSince = new TreeMap<>();
+    private int checkedVersion;
+    private boolean sending;
+
+    public InstanceReporter(RecipeClient client, Supplier<String> host, String version) {
+        this.client = client;
+        this.instances = client.state().instances();
+        this.host = host;
+        this.version = version;
+    }
+
+    public void start() {
+        client.observe(this);
+        client.scheduler().after(POLL_NANOS, this::poll);
+    }
+
+    @Override
+    public void onSession() {
+        sendNext();
+    }
+
+    @Override
+    public void afterRecord() {
+        if (checkedVersion != client.state().version()) {
+            checkedVersion = client.state().version();
+            sendNext();
+        }
+    }
+
+    private void poll() {
+        if (!client.isClosed()) {
+            findAbsentNodes();
+            sendNext();
+            client.scheduler().after(POLL_NANOS, this::poll);
+        }
+    }
+
+    private void findAbsentNodes() {
+        Map<Integer, Long> absent = new TreeMap<>();
+        if (client.isLeading()) {
+            for (var row : instances.byPeer()) {
+                int peer = row.key().intValue();
+                if (peer <= NODE_ID_MAX
+                        && peer != client.settings().self().value()
+                        && !client.host().isReachable(peer)
+                        && client.state()
+                                .sessions()
+                                .matching(session -> session.peer() == peer)
+                                .isEmpty()) {
+                    absent.put(
+                            peer,
+                            absentSince.getOrDefault(peer, client.scheduler().now()));
+                }
+            }
+        }
+        absentSince = absent;
+    }
+
+    private void sendNext() {
+        if (sending
+                || client.isClosed()
+                || !client.isActive(Feature.INSTANCES)
+                || client.host().isSuspended()) {
+            return;
+        }
+        Instances.Command command = nextCommand();
+        if (command == null || client.host().notReadyReason() != null) {
+            return;
+        }
+        byte[] record = instances.encode(command);
+        if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
+            sending = true;
+            client.host()
+                    .propose(record, MountHost.Lane.CONTROL, client.settings().proposeTimeout(), (result, failure) -> {
+                        sending = false;
+                        if (Boolean.TRUE.equals(result)) {
+                            sendNext();
+                        }
+                    });
+        }
+    }
+
+    private Instances.@Nullable Command nextCommand() {
+        Instances.Describe own = client.description().describe(host.get(), version);
+        int self = client.settings().self().value();
+        Instances.Describe stored = instances.of(self);
+        boolean listed = (stored != null && stored.process() == own.process())
+                || client.session().id() != 0
+                || !client.application().equals(Application.UNNAMED)
+                || !own.rejections().isEmpty();
+        if (listed && !own.equals(stored)) {
+            return own;
+        }
+        // The leader keeps the row of an earlier process with this id, because the id is still reachable.
+        if (!listed && stored != null && client.state().sessions().of(self).isEmpty()) {
+            return new Instances.Forget(self);
+        }
+        // A lease gives the nodes time to find a new leader.
+        long limit = client.scheduler().now() - client.settings().lease().toNanos();
+        return absentSince.entrySet().stream()
+                .filter(absent -> absent.getValue() <= limit
+                        && instances.of(absent.getKey()) != null
+                        && !client.host().isReachable(absent.getKey())
+                        && client.isLeading())
+                .map(absent -> new Instances.Forget(absent.getKey()))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,325 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.Timers;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the recipes do on the cluster's leader: tick the clock, suspect sessions, release those of ended processes, and
+ * bring the mount to its newest version.
+ */
+public final class LeaderDuties {
+    private static final long TICK_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Keeps the apply thread from spending long on one tick. */
+    private static final int TIMERS_PER_TICK = 4096;
+
+    private static final long KEEP_TIME_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long KEEP_TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int KEEP_TIME_DIVISOR = 10;
+    /** A refused connection counts for this many follower timeouts, which covers the election of a new leader. */
+    private static final int GONE_TIMEOUTS = 3;
+
+    private static final int PENDING_SUSPICIONS_MAX = 256;
+
+    /** The follower timeouts that observers get to find a new leader. Only a connected one can hold a version back. */
+    private static final int RECONNECT_TIMEOUTS = 3;
+
+    private static final long SERVER_LOST_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long IDLE_PATROL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private record Gone(Sessions.Command.ReleaseGone command, long until) {}
+
+    /**
+     * One uninterrupted period as a ready leader. A request that completes late changes only the term that sent it. An
+     * epoch has several terms if its leader was not ready for a while.
+     */
+    private static final class Term {
+        final long epoch;
+
+        final Set<Integer> toSuspect = new TreeSet<>();
+        final Set<Integer> suspecting = new TreeSet<>();
+        final Set<Integer> releasing = new TreeSet<>();
+        final Map<Integer, Long> serverSeenAt = new TreeMap<>();
+        boolean ticking;
+        /** When the last tick was proposed; or applied, if it left timers for the next one. */
+        long tickedAt;
+        /** When this leader last began to synchronise a follower. It synchronises most of them before the term. */
+        long syncedAt;
+
+        boolean tickedSinceSync;
+        long requestVersionAt;
+        boolean upgrading;
+        Scheduler.@Nullable Alarm nextTick;
+
+        Term(long epoch, long now) {
+            this.epoch = epoch;
+            this.syncedAt = now;
+            this.tickedAt = now - TICK_GAP_NANOS;
+        }
+    }
+
+    private final RecipeClient client;
+    private final Map<Integer, Gone> gone = new TreeMap<>();
+    private @Nullable Term term;
+    private long lastTick;
+    /** Cluster time minus the local clock, as far as the applied ticks prove it. */
+    private long knownOffset;
+
+    private long ledEpoch;
+    /** The offset that this node ticks with. It is fixed for {@link #ledEpoch}: rebasing could fire a timer early. */
+    private long offset;
+
+    public LeaderDuties(RecipeClient client) {
+        this.client = client;
+    }
+
+    public boolean isLeading() {
+        return term != null;
+    }
+
+    public void begin(long epoch) {
+        if (epoch != ledEpoch) {
+            ledEpoch = epoch;
+            offset = knownOffset;
+        }
+        Term begun = new Term(epoch, client.scheduler().now());
+        term = begun;
+        begun.requestVersionAt = afterReconnects();
+        // This leader does not know which failures its predecessor saw, so it suspects every session.
+        if (client.host().isActive()) {
+            begun.toSuspect.add(Sessions.ALL_PEERS);
+        }
+        patrol(begun);
+        scheduleTick();
+    }
+
+    public void end() {
+        term = null;
+    }
+
+    private boolean isCurrent(Term some) {
+        return some.equals(term);
+    }
+
+    public void afterChange(boolean restored) {
+        Timers timers = client.state().timers();
+        if (restored || timers.lastTick() != lastTick) {
+            lastTick = timers.lastTick();
+            long shown = timers.time() - client.scheduler().now();
+            // A tick that was held back started no timer, so the offset from before it is still safe.
+            knownOffset = timers.wasHeldBack() ? Math.max(knownOffset, shown) : shown;
+        }
+        if (term != null) {
+            upgrade(term);
+        }
+        scheduleTick();
+    }
+
+    // ---- Versions
+
+    private long afterReconnects() {
+        return client.scheduler().now()
+                + RECONNECT_TIMEOUTS
+                        * client.settings().timeouts().followerTimeout().toNanos();
+    }
+
+    /** Activates the newest version while all voters are up, so that its first use needs only a quorum. */
+    private void upgrade(Term current) {
+        if (client.state().version() == ReplicatedState.VERSION || current.upgrading) {
+            return;
+        }
+        long now = client.scheduler().now();
+        byte[] upgrade = client.state().upgradeRecord(client.host().activeVersion());
+        if (upgrade != null) {
+            current.upgrading = true;
+            propose(upgrade, (result, failure) -> current.upgrading = false);
+        } else if (!client.host().isActive() || now >= current.requestVersionAt) {
+            current.requestVersionAt = now + VERSION_REQUEST_GAP_NANOS;
+            client.host().requestVersion();
+        }
+    }
+
+    // ---- Ticks
+
+    /** Returns the local time of the next tick; {@link Long#MAX_VALUE} if no timer needs one. */
+    private long tickDue(Term current) {
+        long due = client.state().timers().nextDue();
+        if (due == Long.MAX_VALUE) {
+            return due;
+        }
+        long untilDue = due - offset - current.tickedAt;
+        long gap = current.tickedSinceSync ? Math.min(untilDue, keepTimeGap(current, untilDue)) : 0;
+        return current.tickedAt + Math.max(TICK_GAP_NANOS, gap);
+    }
+
+    /**
+     * Returns how long the last tick may stay the latest while timers are pending. A node dates that tick from when it
+     * applies it, so a node that replays it and then leads sets the timers back by its age. The gap is therefore short
+     * while a follower may still be catching up, and when the next timer has little time left.
+     */
+    private static long keepTimeGap(Term current, long untilDue) {
+        long gap = Math.min(current.tickedAt - current.syncedAt, untilDue) / KEEP_TIME_DIVISOR;
+        return Math.max(KEEP_TIME_MIN_NANOS, Math.min(KEEP_TIME_MAX_NANOS, gap));
+    }
+
+    private void scheduleTick() {
+        Term current = term;
+        if (current == null || current.ticking) {
+            return;
+        }
+        long due = tickDue(current);
+        if (due < (current.nextTick == null ? Long.MAX_VALUE : current.nextTick.at())) {
+            if (current.nextTick != null) {
+                current.nextTick.cancel();
+            }
+            current.nextTick = client.scheduler().at(due, () -> tick(current));
+        }
+    }
+
+    private void tick(Term current) {
+        current.nextTick = null;
+        // The monitor is held, so the state that the tick refers to was applied before this reading of the clock.
+        long now = client.scheduler().now();
+        if (isCurrent(current) && tickDue(current) <= now) {
+            current.ticking = true;
+            current.tickedAt = now;
+            current.tickedSinceSync = true;
+            Timers timers = client.state().timers();
+            Timers.Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
+            boolean partial = tick.seen() < client.state().zxid();
+            propose(timers.encode(tick), (result, failure) -> {
+                current.ticking = false;
+                if (partial) {
+                    // The pause lets slower followers keep up, so that their reads do not wait for several ticks.
+                    current.tickedAt = client.scheduler().now();
+                }
+                scheduleTick();
+            });
+        }
+        scheduleTick();
+    }
+
+    // ---- Sessions
+
+    /**
+     * Ticks for a follower that is being synchronised, and suspects it. It may be a new process. Or its state machine
+     * may be stalled, and then it cannot propose until it has caught up, not even to replace a session whose lease has
+     * run out.
+     */
+    public void onFollowerSync(int peer) {
+        if (term != null) {
+            term.syncedAt = client.scheduler().now();
+            term.tickedSinceSync = false;
+            term.requestVersionAt = Math.min(term.requestVersionAt, afterReconnects());
+            scheduleTick();
+            term.toSuspect.add(peer);
+            // Suspicions wait while the mount is not active, and any number of observers may come and go meanwhile.
+            if (term.toSuspect.size() > PENDING_SUSPICIONS_MAX) {
+                term.toSuspect.clear();
+                term.toSuspect.add(Sessions.ALL_PEERS);
+            }
+        }
+    }
+
+    public void onPeerGone(int peer, long appliedZxid) {
+        long lifetime =
+                GONE_TIMEOUTS * client.settings().timeouts().followerTimeout().toNanos();
+        gone.put(
+                peer,
+                new Gone(
+                        new Sessions.Command.ReleaseGone(peer, appliedZxid),
+                        client.scheduler().now() + lifetime));
+        if (term != null) {
+            releaseGone(term);
+        }
+    }
+
+    private void patrol(Term current) {
+        if (!isCurrent(current)) {
+            return;
+        }
+        upgrade(current);
+        releaseGone(current);
+        int self = client.settings().self().value();
+        Set<Integer> watched = new TreeSet<>();
+        for (Sessions.Session session : client.state().sessions().matching(each -> !each.isSuspected())) {
+            watched.add(client.state().clients().nodeOf(session.peer()));
+        }
+        for (int peer : watched) {
+            if (peer != self
+                    && !current.suspecting.contains(peer)
+                    && !client.host().isReachable(peer)) {
+                current.toSuspect.add(peer);
+            }
+        }
+        detachFromLostServers(current, self);
+        if (client.host().isActive()) {
+            List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
+        }
+        // A standalone node has no peers to watch.
+        boolean idle = current.toSuspect.isEmpty()
+                && current.suspecting.isEmpty()
+                && client.state().version() == ReplicatedState.VERSION
+                && client.host().isStandalone();
+        long gap = idle
+                ? IDLE_PATROL_NANOS
+                : client.settings().timeouts().heartbeat().toNanos();
+        client.scheduler().after(gap, () -> patrol(current));
+    }
+
+    /** A server detaches its own clients. This frees the rows of those that ended together with their server. */
+    private void detachFromLostServers(Term current, int self) {
+        Clients clients = client.state().clients();
+        long now = client.scheduler().now();
+        current.serverSeenAt.keySet().retainAll(clients.servers());
+        for (int server : clients.servers()) {
+            if (server == self || client.host().isReachable(server)) {
+                current.serverSeenAt.remove(server);
+            } else if (now - current.serverSeenAt.computeIfAbsent(server, any -> now) >= SERVER_LOST_NANOS) {
+                current.serverSeenAt.remove(server);
+                propose(clients.encode(new Clients.Command.DetachAll(server)), (result, failure) -> {});
+            }
+        }
+    }
+
+    private void proposeSuspicion(Term current, int peer) {
+        if (current.suspecting.add(peer)) {
+            current.toSuspect.remove(peer);
+            propose(client.state().sessions().encode(new Sessions.Command.Suspect(peer)), (result, failure) -> {
+                current.suspecting.remove(peer);
+                if (failure != null) {
+                    current.toSuspect.add(peer);
+                }
+            });
+        }
+    }
+
+    private void releaseGone(Term current) {
+        long now = client.scheduler().now();
+        gone.values().removeIf(each -> each.until() <= now);
+        gone.forEach((peer, each) -> {
+            if (!client.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
+                propose(
+                        client.state().sessions().encode(each.command()),
+                        (result, failure) -> current.releasing.remove(peer));
+            }
+        });
+    }
+
+    private void propose(byte[] record, RecipeHost.Completion completion) {
+        client.host().propose(record, MountHost.Lane.URGENT, client.settings().proposeTimeout(), completion);
+    }
+}

@@ -1,0 +1,139 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.MountHost;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
+import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.config.ConfigState;
+import io.zab.recipes.internal.state.config.LockKey;
+import io.zab.recipes.internal.state.lock.LockState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Deletes the {@linkplain LockKey keys of expired locks}, on the leader. A marker stays for 1.25 ttl after the hold that
+ * wrote it has ended, which is as long as the next HTTP client would wait. Each deletion names the revision that expired.
+ *
+ * <p>It waits for mount version 4, because an older ShedLock provider skips a run if an expired key vanishes under it.
+ */
+public final class LockKeySweeper implements StateListener {
+    private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int KEYS_PER_ROUND = 2048;
+    private static final int OPERATION_BYTES = Limits.NAME_BYTES + 32;
+
+    private record Observation(long revision, long nanos) {}
+
+    private final RecipeClient client;
+    private final ConfigState store;
+    private final LockState locks;
+    private final Map<String, Observation> observed = new TreeMap<>();
+    private String cursor = "";
+    private boolean scheduled;
+    private int inFlight;
+
+    public LockKeySweeper(RecipeClient client, ConfigState store, LockState locks) {
+        this.client = client;
+        this.store = store;
+        this.locks = locks;
+    }
+
+    private boolean hasWork() {
+        return !store.lockKeys.isEmpty()
+                && client.isLeading()
+                && client.state().has(Feature.BUDGET)
+                && !client.isClosed();
+    }
+
+    @Override
+    public void afterRecord() {
+        if (!scheduled && hasWork()) {
+            scheduled = true;
+            client.scheduler().after(GAP_NANOS, this::sweep);
+        }
+    }
+
+    @Override
+    public void onLeading() {
+        afterRecord();
+    }
+
+    private void sweep() {
+        scheduled = false;
+        if (!hasWork()) {
+            observed.clear();
+        } else if (inFlight == 0) {
+            sweepPage();
+        }
+        afterRecord();
+    }
+
+    private void sweepPage() {
+        int operationsMax = Math.min(
+                Limits.TXN_OPERATIONS, client.settings().payloadBytesMax().getAsInt() / OPERATION_BYTES);
+        List<Operation> batch = new ArrayList<>();
+        for (int i = 0; i < KEYS_PER_ROUND; i++) {
+            String key = store.lockKeys.higher(cursor);
+            if (key == null) {
+                cursor = "";
+                observed.keySet().retainAll(store.lockKeys);
+                break;
+            }
+            cursor = key;
+            Version version = store.current(key);
+            if (hasExpired(key, version)) {
+                batch.add(new Operation.IfRevision(key, version.revision()));
+                batch.add(new Operation.Delete(key));
+            }
+            if (batch.size() + 2 > operationsMax) {
+                flush(batch);
+            }
+        }
+        flush(batch);
+    }
+
+    private boolean hasExpired(String key, Version version) {
+        LockKey kind = Objects.requireNonNull(LockKey.of(key));
+        Duration lifetime = kind.lifetime(version.value());
+        if (lifetime == null || (kind == LockKey.MARKER && isHeldByWriter(kind.lockName(key), version))) {
+            return false;
+        }
+        Duration age = Duration.ofMillis(client.state().leaderTimeMillis() - version.timeMillis());
+        if (kind != LockKey.MARKER && age.compareTo(lifetime) > 0) {
+            return true;
+        }
+        // The log's time stands still in an idle cluster, and does not show when a hold ended.
+        long now = client.scheduler().now();
+        Observation first = observed.merge(
+                key,
+                new Observation(version.revision(), now),
+                (old, next) -> old.revision == next.revision ? old : next);
+        return Duration.ofNanos((now - first.nanos) / 5 * 4).compareTo(lifetime) > 0;
+    }
+
+    private boolean isHeldByWriter(String lock, Version marker) {
+        return locks.holders(lock).stream().anyMatch(holder -> holder.token() < marker.revision());
+    }
+
+    /** A later round repeats a batch that fails. */
+    private void flush(List<Operation> batch) {
+        if (!batch.isEmpty()) {
+            inFlight++;
+            client.host()
+                    .propose(
+                            store.encode(new ConfigCommand.Commit(0, batch)),
+                            MountHost.Lane.PRIORITY,
+                            client.settings().proposeTimeout(),
+                            (result, failure) -> inFlight--);
+            batch.clear();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns if a name that this node uses in its namespace is also in use without one. That happens when a service gains a
+ * namespace and leaves its messages or keys behind. It cannot be refused, because the name may be another service's.
+ */
+public final class ShadowedNames implements StateListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int NAMES_MAX = 1000;
+
+    private final RecipeClient client;
+    private final Predicate<String> inUse;
+    /** The first names that the application has used, and whether each has been reported. */
+    private final Map<String, Boolean> reported = new ConcurrentHashMap<>();
+
+    private boolean scheduled;
+
+    public ShadowedNames(RecipeClient client, Predicate<String> inUse) {
+        this.client = client;
+        this.inUse = inUse;
+        client.observe(this);
+    }
+
+    /** Returns the full name, and watches the local one if the namespace is this node's own. Any thread. */
+    public String resolve(Namespace namespace, String local) {
+        if (!namespace.name().isEmpty()
+                && namespace.name().equals(client.application().namespace())
+                && reported.size() < NAMES_MAX
+                && Checks.name("name", local) == null
+                && reported.putIfAbsent(local, false) == null) {
+            client.runLocked(this::afterRecord);
+        }
+        return namespace.full(local);
+    }
+
+    @Override
+    public void afterRecord() {
+        if (!scheduled && !reported.isEmpty()) {
+            scheduled = true;
+            client.scheduler().after(CHECK_NANOS, this::check);
+        }
+    }
+
+    @Override
+    public void afterRestore() {
+        afterRecord();
+    }
+
+    private void check() {
+        scheduled = false;
+        reported.forEach((name, done) -> {
+            if (!done && inUse.test(name)) {
+                reported.put(name, true);
+                LOG.warn(
+                        "This node uses {} in the namespace {}, and that name is also in use without a namespace. The two"
+                                + " share no holds, messages, runs or values. If this service has just gained its"
+                                + " namespace, stop its older instances and move their data with inNamespace(\"\")",
+                        Checks.quote(name),
+                        Checks.quote(client.application().namespace()));
+            }
+        });
+    }
+}

@@ -1,0 +1,74 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.process.SharedClock;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.queue.QueueState;
+import io.zab.recipes.internal.state.queue.TimedOffers;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** On the leader, releases the {@link TimedOffers} that are due. All methods run under the client's monitor. */
+public final class TimedReleases implements StateListener {
+    private static final long GAP_MILLIS = 20;
+    /** The clocks may be set during a wait. */
+    private static final long WAIT_MAX_MILLIS = 1_000;
+
+    private final RecipeClient client;
+    private final TimedOffers offers;
+    private final SharedClock clock;
+    private Scheduler.@Nullable Alarm alarm;
+    /** The time that the alarm waits for. It is the minimum while a release is in flight, and the maximum when idle. */
+    private long awaited = Long.MAX_VALUE;
+
+    public TimedReleases(RecipeClient client, QueueState queues, SharedClock clock) {
+        this.client = client;
+        this.offers = queues.timedOffers;
+        this.clock = clock;
+    }
+
+    @Override
+    public void afterRecord() {
+        if (client.isLeading() && offers.nextTime() < awaited) {
+            awaited = offers.nextTime();
+            checkAfter(0);
+        }
+    }
+
+    @Override
+    public void onLeading() {
+        afterRecord();
+    }
+
+    private void checkAfter(long millis) {
+        if (alarm != null) {
+            alarm.cancel();
+        }
+        alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(millis), this::check);
+    }
+
+    private void check() {
+        awaited = client.isLeading() && !client.isClosed() ? offers.nextTime() : Long.MAX_VALUE;
+        if (awaited == Long.MAX_VALUE) {
+            clock.releaseClock();
+            return;
+        }
+        OptionalLong now = clock.readClock();
+        if (now.isEmpty()) {
+            checkAfter(GAP_MILLIS);
+        } else if (now.getAsLong() < awaited) {
+            checkAfter(Math.min(WAIT_MAX_MILLIS, awaited - now.getAsLong()));
+        } else {
+            awaited = Long.MIN_VALUE;
+            client.host()
+                    .propose(
+                            offers.encode(new TimedOffers.Command.Release(now.getAsLong())),
+                            MountHost.Lane.CONTROL,
+                            client.settings().proposeTimeout(),
+                            (result, failure) -> checkAfter(GAP_MILLIS));
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.zab.recipes.internal.node.console;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The operator's view of the memory budget and the quotas. */
+public final class Budgets {
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,15}) ?(B|[KMG](?:I?B)?)");
+
+    private Budgets() {}
+
+    /** Parses a size, or the word that removes the setting. It requires a unit, so that "512" cannot stop all writes. */
+    static long parse(String text, String unset) {
+        if (text.equals(unset)) {
+            return Budget.UNSET;
+        }
+        Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
+        if (size.matches()) {
+            long count = Long.parseLong(size.group(1));
+            int shift = 10 * "BKMG".indexOf(size.group(2).charAt(0));
+            if (count <= Budget.BYTES_MAX >> shift) {
+                return count << shift;
+            }
+        }
+        throw new RefusedException(
+                RefusedException.INVALID,
+                "The size is " + Checks.quote(text) + ". Use a whole number with a unit, such as 64MB or 1GB, or \""
+                        + unset + "\"");
+    }
+
+    /** The caller holds the client's monitor. */
+    static Map<String, @Nullable Object> describe(ReplicatedState state) {
+        Budget budget = state.budget();
+        List<Object> quotas = new ArrayList<>();
+        budget.quotas()
+                .forEach(row -> quotas.add(
+                        Row.object("namespace", row.key(), "used", state.usage().of(row.key()), "quota", row.value())));
+        return Row.object(
+                "used",
+                state.usedBytes(),
+                "budget",
+                budget.configured(),
+                "limit",
+                budget.limit(),
+                "limitingVoter",
+                budget.limitingVoter(),
+                "entries",
+                quotas,
+                "total",
+                quotas.size());
+    }
+
+    /** Returns the highest share of its quota that a namespace uses; 0 without quotas. */
+    public static double fullestQuota(Coordination zab) {
+        RecipeClient client = Engine.of(zab).client();
+        return client.callLocked(() -> {
+            double share = 0;
+            for (var row : client.state().budget().quotas()) {
+                share = Math.max(share, client.state().usage().of(row.key()) / Math.max(1.0, row.value()));
+            }
+            return share;
+        });
+    }
+}

@@ -1,0 +1,179 @@
+package io.zab.recipes.internal.node.console;
+
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.state.Instances;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.queue.QueueState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the processes that have described themselves or have a session, with what each holds. */
+final class InstanceList {
+    private static final int LISTED_MAX = 20;
+    private static final Instances.Describe UNKNOWN = new Instances.Describe(0, "", "", "", "", List.of());
+
+    private static final class Member {
+        Instances.Describe description = UNKNOWN;
+        String application = "";
+        long since;
+        boolean suspected;
+        /** For a client, its server, or 0 while it has none. */
+        long server;
+
+        int held;
+        /** The first names that it holds, each with the number of holds, messages or items. */
+        final Map<String, Integer> holds = new LinkedHashMap<>();
+
+        void add(String what, int count) {
+            held += count;
+            if (holds.size() < LISTED_MAX || holds.containsKey(what)) {
+                holds.merge(what, count, Integer::sum);
+            }
+        }
+
+        Row row(long peer) {
+            String searched = String.join(
+                    "\n",
+                    Sessions.label((int) peer).toString(),
+                    application,
+                    description.namespace(),
+                    description.host(),
+                    description.version(),
+                    String.join("\n", holds.keySet()));
+            return new Row(
+                    Row.sortable(peer),
+                    searched,
+                    () -> Row.object(
+                            "node",
+                            (long) Sessions.label((int) peer).value(),
+                            "application",
+                            orNull(application),
+                            "namespace",
+                            orNull(description.namespace()),
+                            "host",
+                            orNull(description.host()),
+                            "version",
+                            orNull(description.version()),
+                            "since",
+                            Row.time(since),
+                            "client",
+                            Clients.isClient((int) peer),
+                            "server",
+                            Clients.isClient((int) peer) && server != 0 ? server : null,
+                            "state",
+                            suspected ? "suspected" : "connected",
+                            "held",
+                            held,
+                            "holds",
+                            holds.entrySet().stream()
+                                    .map(hold ->
+                                            hold.getKey() + (hold.getValue() > 1 ? " (" + hold.getValue() + ")" : ""))
+                                    .toList()));
+        }
+    }
+
+    private final Map<Long, Member> byPeer = new HashMap<>();
+    private final Map<Long, Member> bySession = new HashMap<>();
+
+    private InstanceList() {}
+
+    static Stream<Row> read(Engine engine) {
+        RecipeClient client = engine.client();
+        InstanceList list = new InstanceList();
+        client.runLocked(() -> list.addMembers(client.state()));
+        for (var job : client.callLocked(engine.jobState()::jobs)) {
+            Member runner = list.byPeer.get((long) job.value().current().peer());
+            if (runner != null && job.value().current().exists()) {
+                runner.add("job " + job.key(), 1);
+            }
+        }
+        for (var request : client.callLocked(engine.lockState()::requests)) {
+            if (request.value().token() != 0) {
+                String kind =
+                        request.value().kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+                list.add(request.key().session(), kind + " " + request.value().name(), 1);
+            }
+        }
+        QueueState queues = engine.queueState();
+        client.runLocked(() -> queues.forEachQueue((name, stats) -> {
+            if (stats.leased() > 0) {
+                queues.leases(name).forEach((session, count) -> list.add(session, "message of " + name, count));
+            }
+        }));
+        for (var item : client.callLocked(engine.workState()::items)) {
+            list.add(item.value().owner().session(), "item of " + item.value().group(), 1);
+        }
+        return list.byPeer.entrySet().stream().map(member -> member.getValue().row(member.getKey()));
+    }
+
+    private void addMembers(ReplicatedState state) {
+        for (Sessions.Session session : state.sessions().matching(any -> true)) {
+            Member member = byPeer.computeIfAbsent((long) session.peer(), peer -> new Member());
+            member.application = state.applications().of(session.id()).name();
+            member.suspected = session.isSuspected();
+            bySession.put(session.id(), member);
+        }
+        for (var row : state.instances().byPeer()) {
+            Member member = byPeer.computeIfAbsent(row.key(), peer -> new Member());
+            member.description = row.value().description();
+            member.application = member.description.application();
+            member.since = row.value().since();
+        }
+        byPeer.forEach((peer, member) -> member.server = state.clients().nodeOf(peer.intValue()));
+        // The state remembers a client for a minute after it has gone.
+        byPeer.values().removeIf(member -> member.server == 0 && !member.suspected);
+    }
+
+    private void add(long session, String what, int count) {
+        Member member = bySession.get(session);
+        if (member != null) {
+            member.add(what, count);
+        }
+    }
+
+    /** The caller holds the monitor. */
+    static @Nullable String hostOf(ReplicatedState state, long session) {
+        Sessions.Session found = state.sessions().get(session);
+        Instances.Describe description =
+                found == null ? null : state.instances().of(found.peer());
+        return description == null ? null : orNull(description.host());
+    }
+
+    /** Lists the first instances that could not decode this revision. An error may quote the value. */
+    static List<Map<String, @Nullable Object>> rejections(RecipeClient client, Entry entry, boolean showsValues) {
+        List<Map<String, @Nullable Object>> found = new ArrayList<>();
+        for (var row : client.callLocked(client.state().instances()::byPeer)) {
+            Instances.Describe instance = row.value().description();
+            for (Instances.Rejection rejection : instance.rejections()) {
+                if (rejection.revision() == entry.revision()
+                        && rejection.key().equals(entry.key())
+                        && found.size() < LISTED_MAX) {
+                    found.add(Row.object(
+                            "node",
+                            (long) Sessions.label(row.key().intValue()).value(),
+                            "application",
+                            orNull(instance.application()),
+                            "host",
+                            orNull(instance.host()),
+                            "error",
+                            showsValues ? rejection.error() : null));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+}

@@ -1,0 +1,65 @@
+package io.zab.recipes.internal.node.console;
+
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.process.RecipeClient;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Names the largest user in a refusal for lack of memory. The search reads every row, so it runs on the caller's node
+ * instead of in the state machine, and its result is reused. Thread-safe.
+ */
+public final class LargestUser {
+    private static final String OPENING = ". The largest user";
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final RecipeClient client;
+    private final Map<String, String> byNamespace = new HashMap<>();
+    private long searchedAt;
+    private long usedThen;
+
+    public LargestUser(RecipeClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Returns the refusal with one more sentence. It adds nothing under the client's monitor.
+     *
+     * @param namespace the only one that the caller may see; empty if it sees all
+     */
+    public Refusal explain(Refusal refusal, String namespace) {
+        return refusal.cause() != Refusal.Cause.MEMORY || Thread.holdsLock(client)
+                ? refusal
+                : new Refusal(refusal.cause(), refusal.message() + sentence(namespace));
+    }
+
+    /** Removes the sentence from a message, for a caller that may read nothing. */
+    public static String omit(String message) {
+        int start = message.indexOf(OPENING);
+        return start < 0 ? message : message.substring(0, start);
+    }
+
+    private synchronized String sentence(String namespace) {
+        long used = client.callLocked(client.state()::usedBytes);
+        long now = client.host().nanoTime();
+        if (now - searchedAt > REUSE_NANOS || Math.abs(used - usedThen) > usedThen / 16) {
+            byNamespace.clear();
+            searchedAt = now;
+            usedThen = used;
+        }
+        return byNamespace.computeIfAbsent(namespace, this::search);
+    }
+
+    private String search(String namespace) {
+        return Usage.under(client, new Namespace(namespace).prefix()).stream()
+                .max(Comparator.comparingLong(Usage::bytes))
+                .map(user -> OPENING + (namespace.isEmpty() ? " in the cluster" : " in this namespace") + " is "
+                        + Checks.quote(user.name() + (user.isPrefix() ? "*" : "")) + ", with " + user.bytes()
+                        + " bytes of " + user.category().label() + ". See zab usage")
+                .orElse("");
+    }
+}

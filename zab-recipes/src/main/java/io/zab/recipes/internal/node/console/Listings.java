@@ -1,0 +1,384 @@
+package io.zab.recipes.internal.node.console;
+
+import static io.zab.recipes.internal.node.console.Row.object;
+import static io.zab.recipes.internal.node.console.Row.sortable;
+import static io.zab.recipes.internal.node.console.Row.stream;
+import static io.zab.recipes.internal.node.console.Row.text;
+import static io.zab.recipes.internal.node.console.Row.withLarge;
+
+import io.zab.PeerId;
+import io.zab.collect.PersistentMap;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.lock.LockState;
+import io.zab.recipes.internal.state.queue.MessageHistory;
+import io.zab.recipes.internal.state.queue.MessageTables;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.queue.QueueStats;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The console's lists, as pages of JSON values. A list includes every write completed before the call. It is searched
+ * outside the client's monitor, and only the rows of the page are built. Thread-safe.
+ */
+public final class Listings {
+    public static final int PAGE_DEFAULT = 50;
+    public static final int PAGE_MAX = 1_000;
+
+    /**
+     * A request for one page. Absent text is empty.
+     *
+     * @param name the queue of {@code messages} and {@code dead}, the key of {@code history}, or a prefix for {@code usage}
+     * @param filter text that a row's name or error must contain, in any case
+     * @param after the {@code cursor} of the previous page
+     * @param id selects one message or revision, with its whole value; 0 for all
+     */
+    public record Query(String name, String filter, String after, int max, long id) {
+        public Query {
+            Checks.require(Checks.range("max", max, 1, PAGE_MAX));
+        }
+    }
+
+    private final Engine engine;
+    private final RecipeClient client;
+    private final boolean showsValues;
+
+    public Listings(Coordination zab, boolean showsValues) {
+        this.engine = Engine.of(zab);
+        this.client = engine.client();
+        this.showsValues = showsValues;
+    }
+
+    /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
+    public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
+        if (list.equals("budget")) {
+            return client.read(() -> true, current -> client.callLocked(() -> Budgets.describe(client.state())));
+        }
+        CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
+            case "jobs" -> afterRead(this::jobs);
+            case "queues" -> afterRead(() -> queues(false));
+            case "backlogs" -> afterRead(() -> queues(true));
+            case "usage" -> afterRead(() -> usage(query.name));
+            case "namespaces" -> afterRead(this::namespaces);
+            case "instances" -> afterRead(() -> InstanceList.read(engine));
+            case "holds" -> afterRead(this::holds);
+            case "dead", "messages" -> {
+                Checks.require(Checks.name("name", query.name));
+                yield afterRead(() -> messages(query, list.equals("dead")));
+            }
+            case "settings" -> entries("", new ArrayList<>()).thenApply(all -> () -> settings(all));
+            case "history" ->
+                engine.config()
+                        .get(query.name)
+                        .thenApply(entry -> entry.map(Entry::revision).orElse(0L))
+                        .thenCompose(current -> engine.config()
+                                .history(query.name)
+                                .thenApply(all -> () -> history(all, query.id, current)));
+            default ->
+                throw new RefusedException(
+                        RefusedException.NOT_FOUND,
+                        "There is no list " + Checks.quote(list)
+                                + ". Use jobs, instances, queues, backlogs, messages, dead, holds, settings, history"
+                                + ", usage, budget or namespaces");
+        };
+        return rows.thenApplyAsync(found -> select(found.get(), query), threads);
+    }
+
+    /** Completes with what a purge would delete, and with the position {@code seen} that the purge needs. */
+    public CompletableFuture<Map<String, @Nullable Object>> preview(Purge purge, Executor threads) {
+        return client.read(() -> true, current -> client).thenApplyAsync(purge::preview, threads);
+    }
+
+    private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
+        return client.read(() -> true, current -> rows);
+    }
+
+    private static Map<String, @Nullable Object> select(Stream<Row> rows, Query query) {
+        String filter = query.filter.toLowerCase(Locale.ROOT);
+        // Only one page is kept, because the list may be as large as the free heap.
+        PriorityQueue<Row> first =
+                new PriorityQueue<>(Comparator.comparing(Row::cursor).reversed());
+        int total = 0;
+        for (Iterator<Row> all = rows.iterator(); all.hasNext(); ) {
+            Row row = all.next();
+            if (filter.isEmpty() || row.searched().toLowerCase(Locale.ROOT).contains(filter)) {
+                total++;
+                if (row.cursor().compareTo(query.after) > 0) {
+                    first.add(row);
+                }
+                if (first.size() > query.max + 1) {
+                    first.remove();
+                }
+            }
+        }
+        List<Row> rest =
+                first.stream().sorted(Comparator.comparing(Row::cursor)).toList();
+        return object(
+                "entries",
+                rest.stream()
+                        .limit(query.max)
+                        .map(row -> row.json().get())
+                        .filter(Objects::nonNull)
+                        .toList(),
+                "total",
+                total,
+                "cursor",
+                rest.size() > query.max ? rest.get(query.max - 1).cursor() : null);
+    }
+
+    private Stream<Row> jobs() {
+        return stream(client.callLocked(engine.jobState()::jobs))
+                .map(job -> new Row(
+                        job.key(),
+                        job.key() + "\n" + job.value().past().failure(),
+                        () -> client.callLocked(() ->
+                                        Optional.ofNullable(engine.jobState().status(job.key())))
+                                .map(this::jobWithOwner)
+                                .orElse(null)));
+    }
+
+    private Map<String, @Nullable Object> jobWithOwner(JobStatus job) {
+        Map<String, @Nullable Object> row = job(job);
+        row.put(
+                "application",
+                client.callLocked(() -> engine.jobState().ownerOf(job.name()).name()));
+        return row;
+    }
+
+    /** Returns a row of the list {@code jobs}, without its owner. */
+    public static Map<String, @Nullable Object> job(JobStatus job) {
+        Optional<JobStatus.Run> current = job.currentRun();
+        Optional<JobStatus.Run> last = job.lastRun();
+        Map<String, @Nullable Object> row = object(
+                "job",
+                job.name(),
+                "schedule",
+                job.schedule(),
+                "scheduleText",
+                ScheduleText.of(job.schedule()),
+                "nodes",
+                job.nodes().stream().map(PeerId::value).toList(),
+                "paused",
+                job.isPaused(),
+                "runningOn",
+                current.map(run -> run.node().value()).orElse(null),
+                "since",
+                text(current.map(JobStatus.Run::startTime)),
+                "next",
+                text(job.nextTime()),
+                "last",
+                text(last.map(JobStatus.Run::scheduledTime)),
+                "outcome",
+                text(last.flatMap(JobStatus.Run::outcome)),
+                "failure",
+                text(last.flatMap(JobStatus.Run::failure)));
+        return withLarge(row, "token", current.map(JobStatus.Run::token).orElse(null));
+    }
+
+    private Stream<Row> queues(boolean longestFirst) {
+        return Backlog.read(engine).stream()
+                .map(each -> new Row(
+                        longestFirst ? descending(each.messages(), each.queue()) : each.queue(),
+                        each.queue(),
+                        () -> queue(each.queue(), each.stats(), each.oldest())));
+    }
+
+    /** Returns a cursor that is no longer than a name may be. */
+    private static String descending(long size, String name) {
+        return sortable(Long.MAX_VALUE - size) + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Stream<Row> namespaces() {
+        return client.callLocked(() -> Map.copyOf(client.state().usage().all())).entrySet().stream()
+                .map(used -> new Row(
+                        descending(used.getValue(), used.getKey()),
+                        used.getKey(),
+                        () -> object("namespace", used.getKey(), "bytes", used.getValue())));
+    }
+
+    private Stream<Row> usage(String prefix) {
+        return Usage.under(client, prefix).stream().map(user -> {
+            String label = user.category().label() + " " + user.name();
+            return new Row(
+                    descending(user.bytes(), label),
+                    label,
+                    () -> object(
+                            "kind", user.category().label(),
+                            "name", user.name(),
+                            "prefix", user.isPrefix(),
+                            "count", user.entries(),
+                            "bytes", user.bytes(),
+                            "deletable",
+                                    Purge.CATEGORIES.contains(user.category())
+                                            && !user.name().isEmpty()));
+        });
+    }
+
+    private static Map<String, @Nullable Object> queue(String name, QueueStats stats, long oldest) {
+        return object(
+                "queue",
+                name,
+                "ready",
+                stats.ready(),
+                "delayed",
+                stats.delayed(),
+                "leased",
+                stats.leased(),
+                "dead",
+                stats.dead(),
+                "bytes",
+                stats.bytes(),
+                "oldest",
+                Row.time(oldest));
+    }
+
+    /** An id selects a message of the list {@code messages} even if it has died. */
+    private Stream<Row> messages(Query query, boolean dead) {
+        MessageTables view = client.callLocked(() -> MessageTables.of(engine.queueState()));
+        return stream(view.messages())
+                .filter(row -> row.value().queue().equals(query.name) && (query.id == 0 || query.id == row.key()))
+                .filter(row -> row.value().status() == Message.Status.DEAD ? dead || query.id != 0 : !dead)
+                .map(row -> message(view, row.key(), row.value(), query.id != 0));
+    }
+
+    private Row message(MessageTables view, long id, Message message, boolean whole) {
+        String cause = Objects.requireNonNullElse(view.causes().get(id), "");
+        String state = message.status().name().toLowerCase(Locale.ROOT);
+        return new Row(sortable(id), message.status() == Message.Status.DEAD ? cause : state, () -> {
+            MessageHistory.Death death = view.deaths().get(id);
+            Map<String, @Nullable Object> row = object(
+                    "attempts",
+                    message.attempts(),
+                    "crashes",
+                    Objects.requireNonNullElse(view.crashes().get(id), 0L),
+                    "cause",
+                    cause,
+                    "state",
+                    state,
+                    "priority",
+                    message.priority(),
+                    "offered",
+                    Row.time(view.offerTime(id)),
+                    "died",
+                    death == null ? null : Row.time(death.time()),
+                    "frames",
+                    death == null ? List.of() : death.frames().lines().toList());
+            return withValue(withLarge(row, "id", id), message.value(), whole);
+        });
+    }
+
+    /** The oldest holds come first, because a stuck one is old. */
+    private Stream<Row> holds() {
+        Map<String, Integer> waiters = new HashMap<>();
+        List<Row> rows = new ArrayList<>();
+        for (PersistentMap.Node<ClaimId, LockState.Request> row : client.callLocked(engine.lockState()::requests)) {
+            LockState.Request request = row.value();
+            if (request.token() == 0) {
+                waiters.merge(request.name(), 1, Integer::sum);
+            } else {
+                rows.add(new Row(
+                        sortable(request.token()) + sortable(request.order()),
+                        request.name(),
+                        () -> hold(row.key(), waiters.getOrDefault(request.name(), 0))));
+            }
+        }
+        return rows.stream();
+    }
+
+    private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {
+        synchronized (client) {
+            LockState.Request request = engine.lockState().request(claim);
+            if (request == null) {
+                return null;
+            }
+            Map<String, @Nullable Object> row = object(
+                    "name",
+                    request.name(),
+                    "kind",
+                    request.kind().name(),
+                    "node",
+                    client.state().sessions().peerOf(claim).value(),
+                    "application",
+                    client.state().applications().of(claim.session()).name(),
+                    "host",
+                    InstanceList.hostOf(client.state(), claim.session()),
+                    "since",
+                    Row.time(request.grantedAt()),
+                    "waiters",
+                    waiters,
+                    "revoked",
+                    engine.lockState().isRevoked(claim));
+            return withLarge(row, "token", request.token());
+        }
+    }
+
+    private CompletableFuture<List<Entry>> entries(String after, List<Entry> all) {
+        return engine.config().list("", after, Limits.PAGE_ENTRIES).thenCompose(page -> {
+            all.addAll(page);
+            return page.size() < Limits.PAGE_ENTRIES
+                    ? CompletableFuture.completedFuture(all)
+                    : entries(page.get(page.size() - 1).key(), all);
+        });
+    }
+
+    private Stream<Row> settings(List<Entry> entries) {
+        return entries.stream()
+                .filter(entry -> !entry.key().startsWith(Operations.LOCK_MARKERS))
+                .map(entry -> new Row(entry.key(), entry.key(), () -> setting(entry, false)));
+    }
+
+    /** @param current the key's revision, read before the versions; 0 if it is deleted */
+    private Stream<Row> history(List<Entry> versions, long revision, long current) {
+        return versions.stream()
+                .filter(entry -> revision == 0 || revision == entry.revision())
+                .map(entry -> new Row(
+                        sortable(Long.MAX_VALUE - entry.revision()),
+                        entry.key(),
+                        () -> withLarge(setting(entry, revision != 0), "current", current)));
+    }
+
+    private Map<String, @Nullable Object> setting(Entry entry, boolean whole) {
+        Map<String, @Nullable Object> row = object(
+                "key",
+                entry.key(),
+                "author",
+                entry.author().value(),
+                "time",
+                entry.time().toString(),
+                "ephemeral",
+                entry.isEphemeral(),
+                "rejections",
+                InstanceList.rejections(client, entry, showsValues));
+        return withValue(withLarge(row, "revision", entry.revision()), entry.value(), whole);
+    }
+
+    private Map<String, @Nullable Object> withValue(Map<String, @Nullable Object> row, byte[] value, boolean whole) {
+        row.put("bytes", value.length);
+        if (showsValues) {
+            Payload.describe(row, value, whole);
+        }
+        return row;
+    }
+}

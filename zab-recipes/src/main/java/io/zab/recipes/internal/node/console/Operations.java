@@ -1,0 +1,253 @@
+package io.zab.recipes.internal.node.console;
+
+import static io.zab.recipes.internal.node.console.Audit.cause;
+
+import io.zab.Codec;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.NameConflictException;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Txn;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.lock.Holder;
+import io.zab.recipes.lock.Revocable;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that one operator makes. Each is logged with its outcome, and without values. Thread-safe. */
+public final class Operations {
+    /** Stands for a number that the request does not have. A write without a revision is unconditional. */
+    public static final long ABSENT = -1;
+
+    /** The prefix of the keys in which the server records the locks of its HTTP clients. */
+    public static final String LOCK_MARKERS = ".locks/";
+
+    private final Engine engine;
+    private final ConfigStore config;
+    private final String actor;
+
+    public Operations(Coordination zab, String actor) {
+        this.engine = Engine.of(zab);
+        this.config = engine.config();
+        this.actor = actor;
+    }
+
+    /**
+     * Performs an action, unless its target has changed since the operator saw it.
+     *
+     * @param seen the token, message id or current revision that the operator saw; 0 for a key that does not exist
+     * @param to the revision that a rollback restores
+     * @param value the text to set
+     */
+    public CompletableFuture<?> perform(
+            OperatorAction action, String name, long seen, long to, @Nullable String value) {
+        if (action != OperatorAction.BUDGET) {
+            Checks.require(Checks.name("name", name));
+        }
+        return switch (action) {
+            case BUDGET, QUOTA ->
+                setLimit(action, name, Objects.toString(value, "").strip());
+            case TRIGGER -> onJob("trigger", name, JobControl::trigger);
+            case PAUSE -> onJob("pause", name, JobControl::pause);
+            case RESUME -> onJob("resume", name, JobControl::resume);
+            case REMOVE -> onJob("remove", name, JobControl::remove);
+            case END ->
+                endRun(name, required(seen, "the run's token"))
+                        .thenAccept(ended -> check(ended, RefusedException.STALE, "That run has already ended"));
+            case RELEASE ->
+                release(name, required(seen, "the hold's token"))
+                        .thenAccept(ended -> check(ended, RefusedException.STALE, "That hold has already ended"));
+            case REDRIVE -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::redrive);
+            case DISCARD -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::discard);
+            case SET -> setText(name, required(seen, "the key's revision, or 0 for a new key"), value);
+            case ROLLBACK -> rollback(name, required(seen, "the key's revision, or 0 for a deleted key"), to);
+        };
+    }
+
+    /** The name ":" selects the empty namespace, so that a forgotten name is an error. */
+    private CompletableFuture<?> setLimit(OperatorAction action, String name, String size) {
+        boolean quota = action == OperatorAction.QUOTA;
+        check(
+                quota || name.isEmpty(),
+                RefusedException.INVALID,
+                "The budget takes no name. To limit a namespace, set a quota");
+        Budget.Command command = quota
+                ? new Budget.Command.SetQuota(name.replaceFirst(":$", ""), Budgets.parse(size, "none"))
+                : new Budget.Command.SetBudget(Budgets.parse(size, "default"));
+        return logged(
+                quota ? "set quota " + size + " of namespace" : "set budget",
+                quota ? name : size,
+                engine.client().submit(null, engine.client().state().budget(), command, done -> true));
+    }
+
+    private static long required(long seen, String what) {
+        check(seen >= 0, RefusedException.INVALID, "The parameter \"seen\" is missing; use " + what);
+        return seen;
+    }
+
+    private static void check(boolean condition, int status, String message) {
+        if (!condition) {
+            throw new RefusedException(status, message);
+        }
+    }
+
+    // ---- Jobs, holds and dead letters
+
+    public CompletableFuture<JobStatus> job(String name) {
+        return engine.jobControl(name)
+                .status()
+                .thenApply(found -> found.orElseThrow(() ->
+                        new RefusedException(RefusedException.NOT_FOUND, "There is no job " + Checks.quote(name))));
+    }
+
+    public CompletableFuture<Boolean> endRun(String name, long token) {
+        return onJob("end run " + token + " of", name, job -> job.forceRelease(token));
+    }
+
+    private <T> CompletableFuture<T> onJob(
+            String verb, String name, Function<JobControl, CompletableFuture<T>> command) {
+        return logged(verb + " job", name, job(name).thenCompose(known -> command.apply(engine.jobControl(name))));
+    }
+
+    public CompletableFuture<List<Holder>> holders(String name) {
+        return onAnyKind(kinds(name), Revocable::holders);
+    }
+
+    public CompletableFuture<Boolean> release(String name, long token) {
+        return logged("release hold " + token + " of", name, onAnyKind(kinds(name), lock -> lock.forceRelease(token)));
+    }
+
+    private List<Revocable> kinds(String name) {
+        return List.of(engine.lock(name), engine.election(name), engine.semaphore(name, 1), engine.readWriteLock(name));
+    }
+
+    /** An operator knows only the name. A call for the wrong kind is refused and changes nothing. */
+    private static <T> CompletableFuture<T> onAnyKind(
+            List<Revocable> kinds, Function<Revocable, CompletableFuture<T>> call) {
+        return call.apply(kinds.get(0))
+                .exceptionallyCompose(failure -> cause(failure) instanceof NameConflictException && kinds.size() > 1
+                        ? onAnyKind(kinds.subList(1, kinds.size()), call)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Void> onDeadLetter(
+            OperatorAction action,
+            String name,
+            long id,
+            BiFunction<WorkQueue<byte[]>, Long, CompletableFuture<Boolean>> command) {
+        WorkQueue<byte[]> queue = engine.queue(name, Codec.bytes(), QueueOptions.inherited());
+        return logged(action + " message " + id + " of queue", name, command.apply(queue, id))
+                .thenAccept(found -> check(found, RefusedException.NOT_FOUND, "The queue has no dead letter " + id));
+    }
+
+    /**
+     * Deletes what a preview has described, and completes with the number of deleted entries.
+     *
+     * @param seen from the preview; newer messages, keys and work items stay
+     */
+    public CompletableFuture<Long> purge(Purge purge, long seen) {
+        required(seen, "the value from the purge's preview");
+        String action = "purge " + purge.category().label() + (purge.isPrefix() ? " with prefix" : " of");
+        return logged(action, purge.name(), purge.run(engine.client(), seen));
+    }
+
+    // ---- Settings
+
+    /** @param warning why services may not accept the value; null if there is no reason to think so */
+    public record Written(long revision, @Nullable String warning) {}
+
+    /** Returns the members of the response to {@link #perform}. */
+    public static Map<String, Object> response(String name, @Nullable Object result) {
+        String warning = result instanceof Written written ? written.warning : null;
+        return warning == null ? Map.of("name", name) : Map.of("name", name, "warning", warning);
+    }
+
+    public CompletableFuture<Written> put(String key, long seen, byte[] value) {
+        CompletableFuture<Optional<Entry>> earlier = config.getLocal(key).exceptionally(failure -> Optional.empty());
+        return logged("set key", key, commit(txn(key, seen).put(key, value)))
+                .thenCombine(
+                        earlier,
+                        (revision, entry) -> new Written(
+                                revision,
+                                entry.map(old -> Payload.warnAboutType(old.value(), value))
+                                        .orElse(null)));
+    }
+
+    /** Completes with the revision, or 0 if the key did not exist. */
+    public CompletableFuture<Long> delete(String key, long seen) {
+        return logged("delete key", key, commit(txn(key, seen).delete(key)));
+    }
+
+    private CompletableFuture<Written> setText(String key, long seen, @Nullable String text) {
+        if (text == null) {
+            throw new RefusedException(RefusedException.INVALID, "The parameter \"value\" is missing");
+        }
+        return config.get(key).thenCompose(current -> {
+            byte[] earlier = current.map(Entry::value).orElse(new byte[0]);
+            check(
+                    Payload.isText(earlier),
+                    RefusedException.INVALID,
+                    "The value is binary, so its readers could not decode text. Roll it back, or use config put");
+            check(
+                    current.filter(Entry::isEphemeral).isEmpty(),
+                    RefusedException.INVALID,
+                    "The key is ephemeral, and would become permanent. Change it on the node that registered it");
+            return put(key, seen, Payload.encodeLike(earlier, text));
+        });
+    }
+
+    /** Unlike {@link ConfigStore#rollback}, this needs no condition and returns the revision. */
+    public CompletableFuture<Long> rollback(String key, long seen, long to) {
+        check(
+                to > 0,
+                RefusedException.INVALID,
+                "The parameter \"to\" is missing; use a revision from the key's history");
+        Txn txn = txn(key, seen);
+        return logged(
+                "restore revision " + to + " of key", key, config.history(key).thenCompose(versions -> {
+                    Entry version = versions.stream()
+                            .filter(each -> each.revision() == to)
+                            .findFirst()
+                            .orElseThrow(() -> new RefusedException(
+                                    RefusedException.NOT_FOUND, "The history of " + key + " has no revision " + to));
+                    return commit(txn.put(key, version.value()));
+                }));
+    }
+
+    private Txn txn(String key, long seen) {
+        check(
+                !key.startsWith(LOCK_MARKERS),
+                RefusedException.INVALID,
+                "Keys under " + LOCK_MARKERS + " belong to the lock routes. Use another key");
+        return seen == ABSENT ? config.txn() : config.txn().ifRevision(key, seen);
+    }
+
+    private static CompletableFuture<Long> commit(Txn txn) {
+        return txn.commit().thenApply(result -> {
+            check(
+                    result.succeeded(),
+                    RefusedException.STALE,
+                    "Condition failed: the key does not have the expected revision");
+            return result.revision();
+        });
+    }
+
+    // ---- The log
+
+    private <T> CompletableFuture<T> logged(String action, String name, CompletableFuture<T> result) {
+        return new Audit(actor).logOutcome(action + " " + Checks.quote(name, Limits.NAME_BYTES), result);
+    }
+}

@@ -1,0 +1,162 @@
+package io.zab.recipes.internal.node.console;
+
+import io.zab.OutcomeUnknownException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.Deletions;
+import io.zab.recipes.internal.state.Inventory;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an operator wants to delete.
+ *
+ * @param name a full name, or if {@code isPrefix}, the start of the names
+ */
+public record Purge(Inventory.Category category, String name, boolean isPrefix) {
+    static final List<Inventory.Category> CATEGORIES = List.of(
+            Inventory.Category.MESSAGES,
+            Inventory.Category.OFFER_KEYS,
+            Inventory.Category.SETTINGS,
+            Inventory.Category.COUNTERS,
+            Inventory.Category.LATCHES,
+            Inventory.Category.WORK_ITEMS);
+
+    private static final int EXAMPLES_MAX = 5;
+    private static final int RECORD_BYTES_MAX = 256 << 10;
+    /** Exceeds the encoding of a record without targets, and of a target without its name. */
+    private static final int OVERHEAD_BYTES = 32;
+    /** Bounds the work of one record if its entries are large, such as latches with many participants. */
+    private static final long FREED_BYTES_MAX = 4 << 20;
+
+    /** Checks a request's parameters. Absent text is empty. */
+    public static Purge of(String kind, String name, String prefix) {
+        Inventory.Category category = CATEGORIES.stream()
+                .filter(each -> each.label().equals(kind))
+                .findFirst()
+                .orElseThrow(() -> new RefusedException(
+                        RefusedException.INVALID,
+                        "The kind is " + Checks.quote(kind) + ". Use one of "
+                                + CATEGORIES.stream()
+                                        .map(Inventory.Category::label)
+                                        .toList()));
+        if (name.isEmpty() == prefix.isEmpty()) {
+            throw new RefusedException(
+                    RefusedException.INVALID, "Give either a name or a prefix. It must not be empty");
+        }
+        Checks.require(Checks.name("name", name + prefix));
+        return new Purge(category, name + prefix, name.isEmpty());
+    }
+
+    private Stream<Inventory.Item> matches(RecipeClient client, long seen) {
+        return Usage.items(client, category)
+                .filter(item ->
+                        isPrefix ? item.name().startsWith(name) : item.name().equals(name))
+                .filter(item -> item.id() <= seen);
+    }
+
+    /** Describes what {@link #run} would delete now. */
+    public Map<String, @Nullable Object> preview(RecipeClient client) {
+        long seen = client.callLocked(client.state()::zxid);
+        long count = 0;
+        long bytes = 0;
+        long inUse = 0;
+        Set<String> examples = new LinkedHashSet<>();
+        for (Iterator<Inventory.Item> items = matches(client, seen).iterator(); items.hasNext(); ) {
+            Inventory.Item item = items.next();
+            if (!item.deletable()) {
+                inUse++;
+                continue;
+            }
+            count++;
+            bytes += item.bytes();
+            if (examples.size() < EXAMPLES_MAX) {
+                examples.add(item.name());
+            }
+        }
+        return Row.withLarge(
+                Row.object("count", count, "bytes", bytes, "inUse", inUse, "examples", List.copyOf(examples)),
+                "seen",
+                seen);
+    }
+
+    /**
+     * Deletes the matches that are not newer than a preview, and completes with their number. Only one record is in flight,
+     * so the renewals of sessions never wait behind more.
+     */
+    public CompletableFuture<Long> run(RecipeClient client, long seen) {
+        return client.read(() -> true, current -> true).thenCompose(current -> {
+            Run run = new Run(
+                    client,
+                    category,
+                    matches(client, seen).filter(Inventory.Item::deletable).iterator());
+            run.proceed(0);
+            return run.result;
+        });
+    }
+
+    private static final class Run {
+        final CompletableFuture<Long> result = new CompletableFuture<>();
+        private final RecipeClient client;
+        private final Inventory.Category category;
+        private final Iterator<Inventory.Item> items;
+
+        Run(RecipeClient client, Inventory.Category category, Iterator<Inventory.Item> items) {
+            this.client = client;
+            this.category = category;
+            this.items = items;
+        }
+
+        void proceed(long deleted) {
+            if (!items.hasNext()) {
+                result.complete(deleted);
+                return;
+            }
+            byte[] record = client.state().deletions().encode(new Deletions.Delete(category, nextBatch()));
+            var unused = client.operation(
+                            completion -> client.proposeWithPriority(record, completion), Long.class::cast)
+                    .thenAcceptAsync(count -> proceed(deleted + count), client.host()::dispatch)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            result.completeExceptionally(deleted == 0 ? failure : stopped(deleted, failure));
+                        }
+                    });
+        }
+
+        /** The batch's own failure may claim that nothing was changed. */
+        private static OutcomeUnknownException stopped(long deleted, Throwable failure) {
+            return new OutcomeUnknownException("The purge stopped after at least " + deleted
+                    + " entries. Run it again. Its last batch failed with: "
+                    + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+        }
+
+        private List<Deletions.Target> nextBatch() {
+            List<Deletions.Target> batch = new ArrayList<>();
+            long free = Math.min(
+                            RECORD_BYTES_MAX,
+                            client.settings().payloadBytesMax().getAsInt())
+                    - OVERHEAD_BYTES;
+            long freed = 0;
+            do {
+                Inventory.Item item = items.next();
+                batch.add(new Deletions.Target(item.name(), item.id()));
+                free -= OVERHEAD_BYTES + item.name().getBytes(StandardCharsets.UTF_8).length;
+                freed += item.bytes();
+            } while (batch.size() < Deletions.TARGETS_MAX
+                    && free >= OVERHEAD_BYTES + Limits.NAME_BYTES
+                    && freed < FREED_BYTES_MAX
+                    && items.hasNext());
+            return batch;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.zab.recipes.internal.node.console;
+
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.Inventory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * The memory that one name uses, or a group of similar names.
+ *
+ * @param name the name, or if {@code isPrefix}, the longest prefix of the group's names
+ */
+public record Usage(Inventory.Category category, String name, boolean isPrefix, long entries, long bytes) {
+    private static final int NAMES_MAX = 200;
+    private static final int GROUPS_MAX = 2_000;
+
+    /** Lists the users whose names start with a prefix. It scans outside the client's monitor, in bounded memory. */
+    public static List<Usage> under(RecipeClient client, String prefix) {
+        List<Usage> all = new ArrayList<>();
+        int from = prefix.length();
+        for (Inventory.Category category : Inventory.Category.values()) {
+            // Generated names are too many to read, so the grouping gets coarser until the list is short.
+            Collection<Usage> groups = sum(client, category, prefix, NAMES_MAX, String::length);
+            if (groups.size() > NAMES_MAX) {
+                groups = sum(client, category, prefix, GROUPS_MAX, name -> endOfWord(name, from));
+                if (groups.size() > GROUPS_MAX || groups.stream().allMatch(group -> group.name.equals(prefix))) {
+                    groups = sum(
+                            client,
+                            category,
+                            prefix,
+                            Integer.MAX_VALUE,
+                            name -> name.length() == from ? from : name.offsetByCodePoints(from, 1));
+                }
+            }
+            all.addAll(groups);
+        }
+        return all;
+    }
+
+    /** Groups names by their start. It stops as soon as there are more than {@code max} groups. */
+    private static Collection<Usage> sum(
+            RecipeClient client, Inventory.Category category, String prefix, int max, ToIntFunction<String> length) {
+        Map<String, Usage> groups = new TreeMap<>();
+        items(client, category)
+                .filter(item -> item.name().startsWith(prefix))
+                .takeWhile(item -> groups.size() <= max)
+                .forEach(item -> groups.merge(
+                        item.name().substring(0, length.applyAsInt(item.name())),
+                        new Usage(category, item.name(), false, 1, item.bytes()),
+                        Usage::plus));
+        return groups.values();
+    }
+
+    static Stream<Inventory.Item> items(RecipeClient client, Inventory.Category category) {
+        return client.callLocked(
+                () -> client.state().deletions().inventory(category).items().get());
+    }
+
+    /** Skips the namespace, and the letters that follow it. */
+    private static int endOfWord(String name, int from) {
+        int end = Math.max(from, name.indexOf(':') + 1);
+        while (end < name.length() && Character.isLetter(name.charAt(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    private Usage plus(Usage other) {
+        String common = name;
+        while (!other.name.startsWith(common)) {
+            common = common.substring(0, common.offsetByCodePoints(common.length(), -1));
+        }
+        return new Usage(
+                category, common, isPrefix || !name.equals(other.name), entries + other.entries, bytes + other.bytes);
+    }
+}

@@ -1,0 +1,184 @@
+package io.zab.recipes.internal.node.gateway;
+
+import static io.zab.MountHost.Lane.CONTROL;
+import static io.zab.MountHost.Lane.DIRECT;
+import static io.zab.MountHost.Lane.PRIORITY;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.WorkCommand;
+import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.state.Instances;
+import io.zab.recipes.internal.state.NameOrigins;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.barrier.BarrierState;
+import io.zab.recipes.internal.state.counter.CounterState;
+import io.zab.recipes.internal.state.job.UnlaunchedRuns;
+import io.zab.recipes.internal.state.latch.LatchState;
+import io.zab.recipes.internal.state.lock.LockExtension;
+import io.zab.recipes.internal.state.lock.LockState;
+import io.zab.recipes.internal.state.queue.DeliveryLimits;
+import io.zab.recipes.internal.state.queue.MessageHistory;
+import io.zab.recipes.internal.state.queue.TimedOffers;
+import io.zab.recipes.internal.state.work.WorkExtension;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which commands and queries a token permits, and on which lane a command is proposed. Whatever has no rule is
+ * refused. For a command that names only a claim or a session, the state machine checks the owner.
+ */
+public final class CommandRules {
+    /** @param check returns null if the rights permit the command */
+    record Rule(MountHost.Lane lane, BiFunction<Object, Rights, @Nullable Refusal> check) {}
+
+    private static final Refusal FORBIDDEN =
+            Refusal.invalid("a client may not make this request. Use the server's CLI or console");
+    private static final Rule NO_RULE = new Rule(DIRECT, (command, rights) -> FORBIDDEN);
+    private static final Map<Class<?>, Rule> RULES = new LinkedHashMap<>();
+
+    static {
+        checked(Sessions.Command.Open.class, CONTROL, (open, rights) -> checkLease(open.leaseNanos()));
+        checked(Instances.Describe.class, PRIORITY, CommandRules::checkDescription);
+        owned(Sessions.Command.Close.class, CONTROL);
+        owned(Sessions.Command.Withdraw.class, CONTROL);
+        checked(
+                NameOrigins.Announce.class,
+                CONTROL,
+                (each, rights) -> rights.checkApplication(each.announce().application()));
+
+        named(LockState.Acquire.class, PRIORITY, LockState.Acquire::name);
+        named(LockExtension.Command.Campaign.class, PRIORITY, each -> each.name());
+        named(LockExtension.Command.Revoke.class, PRIORITY, each -> each.name());
+        named(BarrierState.Command.Arrive.class, PRIORITY, each -> each.name());
+        owned(BarrierState.Command.Leave.class, CONTROL);
+        named(CounterState.Command.Add.class, DIRECT, each -> each.name());
+        named(CounterState.Command.CompareAndSet.class, DIRECT, each -> each.name());
+        named(LatchState.Command.CountDown.class, DIRECT, each -> each.name());
+        named(LatchState.Command.Delete.class, DIRECT, each -> each.name());
+
+        named(OwnBoundsCommand.Offer.class, DIRECT, each -> each.offer().queue());
+        named(OwnBoundsCommand.KeyedOffer.class, DIRECT, each -> each.offer().queue());
+        named(TimedOffers.Command.Offer.class, DIRECT, each -> each.offer().queue());
+        named(
+                TimedOffers.Command.KeyedOffer.class,
+                DIRECT,
+                each -> each.offer().offer().queue());
+        named(OwnBoundsCommand.Take.class, PRIORITY, each -> each.take().queue());
+        named(AttemptCommand.ConsumerTake.class, PRIORITY, each -> each.take().queue());
+        named(DeliveryLimits.Command.Take.class, PRIORITY, each -> each.take().queue());
+        named(OwnBoundsCommand.Cancel.class, DIRECT, each -> each.queue());
+        named(QueueCommand.Redrive.class, DIRECT, each -> each.queue());
+        named(QueueCommand.Discard.class, DIRECT, each -> each.queue());
+        owned(QueueCommand.Ack.class, CONTROL);
+        owned(QueueCommand.Nack.class, CONTROL);
+        owned(QueueCommand.Extend.class, CONTROL);
+        owned(AttemptCommand.Fail.class, CONTROL);
+        owned(MessageHistory.Fail.class, CONTROL);
+        owned(AttemptCommand.Lose.class, CONTROL);
+        owned(DeliveryLimits.Command.Begin.class, CONTROL);
+
+        checked(ConfigCommand.Commit.class, DIRECT, CommandRules::checkCommit);
+        named(ConfigCommand.Rollback.class, DIRECT, each -> each.key());
+        named(ConfigCommand.Register.class, PRIORITY, each -> each.key());
+        named(ConfigCommand.Unregister.class, CONTROL, each -> each.key());
+
+        named(WorkCommand.Put.class, DIRECT, each -> each.group());
+        named(WorkCommand.Remove.class, DIRECT, each -> each.group());
+        named(WorkCommand.Join.class, PRIORITY, each -> each.group());
+        named(WorkExtension.Command.JoinAs.class, PRIORITY, each -> each.join().group());
+        named(WorkExtension.Command.Retire.class, DIRECT, each -> each.group());
+        owned(WorkCommand.Report.class, CONTROL);
+        owned(WorkCommand.Release.class, CONTROL);
+
+        named(JobCommand.Join.class, PRIORITY, each -> each.name());
+        named(JobCommand.Control.class, DIRECT, each -> each.name());
+        named(JobCommand.Revoke.class, DIRECT, each -> each.name());
+        named(UnlaunchedRuns.Command.GiveBack.class, CONTROL, each -> each.name());
+        owned(JobCommand.Plan.class, PRIORITY);
+        owned(JobCommand.Start.class, PRIORITY);
+        owned(JobCommand.Finish.class, CONTROL);
+        owned(UnlaunchedRuns.Command.Reclaim.class, PRIORITY);
+    }
+
+    private CommandRules() {}
+
+    private static <C> void checked(
+            Class<C> type, MountHost.Lane lane, BiFunction<C, Rights, @Nullable Refusal> check) {
+        RULES.put(type, new Rule(lane, (command, rights) -> check.apply(type.cast(command), rights)));
+    }
+
+    private static <C> void named(Class<C> type, MountHost.Lane lane, Function<C, String> name) {
+        RULES.put(type, new Rule(lane, (command, rights) -> rights.checkName(name.apply(type.cast(command)))));
+    }
+
+    private static void owned(Class<?> type, MountHost.Lane lane) {
+        RULES.put(type, new Rule(lane, (command, rights) -> null));
+    }
+
+    static boolean hasRule(Class<?> type) {
+        return RULES.containsKey(type);
+    }
+
+    static Rule of(Object command) {
+        return RULES.getOrDefault(command.getClass(), NO_RULE);
+    }
+
+    public static @Nullable Refusal checkLease(long nanos) {
+        return nanos > 0 && nanos <= ClientSettings.LEASE_MAX.toNanos()
+                ? null
+                : Refusal.invalid("the lease is " + Duration.ofNanos(nanos) + ". Use at most one hour on a client");
+    }
+
+    private static @Nullable Refusal checkDescription(Instances.Describe describe, Rights rights) {
+        return describe.rejections().stream()
+                .map(rejection -> rights.checkName(rejection.key()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(rights.checkApplication(new Application(describe.application(), "", describe.namespace())));
+    }
+
+    private static @Nullable Refusal checkCommit(ConfigCommand.Commit commit, Rights rights) {
+        for (ConfigCommand.Operation operation : commit.operations()) {
+            Refusal refusal = checkOperation(operation, rights);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Refusal checkOperation(ConfigCommand.Operation operation, Rights rights) {
+        if (operation instanceof ConfigCommand.Operation.Put put) {
+            return rights.checkName(put.key());
+        } else if (operation instanceof ConfigCommand.Operation.Delete delete) {
+            return rights.checkName(delete.key());
+        } else if (operation instanceof ConfigCommand.Operation.IfRevision condition) {
+            return rights.checkName(condition.key());
+        }
+        return operation instanceof ConfigCommand.Operation.IfHeld ? null : FORBIDDEN;
+    }
+
+    static @Nullable Refusal check(Query query, Rights rights) {
+        if (query instanceof Query.Named named) {
+            return rights.checkName(named.name());
+        } else if (query instanceof Query.NamespaceConflict conflict) {
+            return rights.checkApplication(conflict.application());
+        }
+        return query instanceof Query.Time || query instanceof Query.UsedBytes || query instanceof Query.LimitBytes
+                ? null
+                : FORBIDDEN;
+    }
+}

@@ -1,0 +1,509 @@
+package io.zab.recipes.internal.node.gateway;
+
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.StorageLowException;
+import io.zab.Zxid;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.state.Sessions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A server's end of one link: the handshake, the client's commands and its read barriers. */
+final class Connection implements Gateway.Accepted {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.recipes.internal.remote.Gateway");
+
+    private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STANDBY_SILENCE_NANOS = 3 * ClientSettings.DEFAULT_LEASE.toNanos();
+
+    /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
+    private static final int BEHIND_BYTES_MAX = 4 << 20;
+
+    private static final int DESCRIPTION_CHARS_MAX = 200;
+    private static final int REFUTE_BYTES_MAX = 64;
+
+    private enum Phase {
+        NEW,
+        AUTHENTICATED,
+        WELCOMED,
+        ATTACHING,
+        ATTACHED,
+        CLOSED
+    }
+
+    /** What exists once the token is accepted. */
+    private record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {}
+
+    private final Gateway gateway;
+    private final RecipeClient node;
+    private final Link link;
+    private volatile @Nullable Caller caller;
+    private volatile boolean standby;
+    private volatile Runnable onAttach = () -> {};
+    private Phase phase = Phase.NEW;
+    private String key = "";
+    private int id;
+    private long generation;
+    private long silentNanos;
+    private long largestBatch;
+    private long lastCommand;
+    private int openCommands;
+    private int openBytes;
+    private long lastBarrier;
+
+    Connection(Gateway gateway, Link link) {
+        this.gateway = gateway;
+        this.node = gateway.node;
+        this.link = link;
+    }
+
+    @Override
+    public @Nullable Rights rights() {
+        return isAuthenticated() ? caller().rights() : null;
+    }
+
+    @Override
+    public boolean isStandby() {
+        return standby;
+    }
+
+    @Override
+    public void onAttach(Runnable action) {
+        onAttach = action;
+    }
+
+    private boolean isAuthenticated() {
+        return caller != null;
+    }
+
+    private Caller caller() {
+        return Objects.requireNonNull(caller);
+    }
+
+    boolean isAttached() {
+        return phase == Phase.ATTACHED;
+    }
+
+    String key() {
+        return key;
+    }
+
+    int id() {
+        return id;
+    }
+
+    @Override
+    public void onFrame(byte[] bytes) {
+        try {
+            if (bytes.length > (isAuthenticated() ? Link.FRAME_BYTES_MAX : Link.HELLO_BYTES_MAX)) {
+                throw new IOException("it is too large");
+            }
+            Frame frame = Frames.decode(bytes);
+            node.runLocked(() -> {
+                silentNanos = 0;
+                if (!handle(frame, bytes.length)) {
+                    close(
+                            Frame.Reason.MALFORMED,
+                            "the frame " + frame.getClass().getSimpleName() + " is out of order or exceeds a limit");
+                }
+            });
+        } catch (IOException e) {
+            node.runLocked(() -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
+        }
+    }
+
+    /** Returns false if the frame breaks the protocol. */
+    private boolean handle(Frame frame, int bytes) {
+        if (phase == Phase.NEW && frame instanceof Frame.Hello hello) {
+            authenticate(hello);
+        } else if (phase == Phase.WELCOMED && frame instanceof Frame.Attach attach) {
+            attach(attach);
+        } else if (phase == Phase.WELCOMED && standby && frame instanceof Frame.Barrier) {
+            phase = Phase.AUTHENTICATED;
+            gateway.awaitBatchedBarrier(this);
+        } else if (phase != Phase.ATTACHED) {
+            return phase == Phase.ATTACHING && frame.equals(new Frame.Barrier(0));
+        } else if (frame instanceof Frame.Command command) {
+            return submit(command);
+        } else if (frame instanceof Frame.Refute refute) {
+            return bytes <= REFUTE_BYTES_MAX && refute(refute.record());
+        } else if (frame instanceof Frame.Barrier barrier) {
+            lastBarrier = Math.max(lastBarrier, barrier.number());
+            gateway.awaitBatchedBarrier(this);
+        } else {
+            return caller().answers().handle(frame, bytes);
+        }
+        return true;
+    }
+
+    // ---- The handshake
+
+    private void authenticate(Frame.Hello hello) {
+        Rights rights = gateway.tokens.apply(hello.token());
+        if (rights == null) {
+            close(
+                    Frame.Reason.REFUSED,
+                    "the server has no such client token. Check zab.token and the server's token file");
+            return;
+        }
+        Refusal refusal = Checks.first(
+                Checks.range("the protocol version", hello.protocol(), 1, Integer.MAX_VALUE),
+                CommandRules.checkLease(hello.leaseNanos()),
+                rights.checkApplication(hello.application()));
+        if (refusal != null) {
+            close(Frame.Reason.REFUSED, refusal.message());
+            return;
+        }
+        Admission.Inlet commands = gateway.admission.open(rights);
+        if (commands == null && !hello.standby()) {
+            gateway.closeOneStandby(rights);
+            commands = gateway.admission.open(rights);
+        }
+        if (commands == null) {
+            close(
+                    Frame.Reason.UNAVAILABLE,
+                    "the token has " + rights.connectionsMax() + " connections to this server, which is its limit");
+            return;
+        }
+        caller = new Caller(
+                hello,
+                rights,
+                commands,
+                new Answers(gateway, this, rights),
+                Instant.ofEpochMilli(node.host().wallMillis()));
+        standby = hello.standby();
+        phase = Phase.AUTHENTICATED;
+        gateway.awaitBarrier(this);
+    }
+
+    private void welcome(long zxid) {
+        String cluster = gateway.clusterId.get();
+        if (cluster == null) {
+            close(Frame.Reason.UNAVAILABLE, "the server is not ready: it is still joining its cluster");
+        } else if (node.isActive(Feature.CLIENTS)) {
+            phase = Phase.WELCOMED;
+            send(new Frame.Welcome(
+                    Frame.PROTOCOL,
+                    cluster,
+                    node.settings().self().value(),
+                    zxid,
+                    payloadBytesMax(),
+                    caller().commands().windowBytes()));
+        } else {
+            node.host().requestVersion();
+            close(
+                    Frame.Reason.UNAVAILABLE,
+                    "the cluster cannot serve clients yet, because "
+                            + node.host().describeInactiveVersion());
+        }
+    }
+
+    private int payloadBytesMax() {
+        return node.settings().payloadBytesMax().getAsInt() - Clients.FORWARD_BYTES;
+    }
+
+    private void attach(Frame.Attach attach) {
+        phase = Phase.ATTACHING;
+        standby = false;
+        onAttach.run();
+        generation = attach.generation();
+        key = hash(attach.secret() + "/" + attach.identity());
+        List<String> namespaces = caller().rights().namespaces();
+        var command =
+                new Clients.Command.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);
+        gateway.admission.urgently(this, command, (result, failure) -> {
+            if (result instanceof Refusal refusal) {
+                close(
+                        refusal.equals(Clients.FEWER_NAMESPACES) ? Frame.Reason.NEW_IDENTITY : Frame.Reason.UNAVAILABLE,
+                        refusal.message());
+            } else if (result instanceof Long client) {
+                id = client.intValue();
+                closeIfReplaced();
+                if (phase == Phase.ATTACHING) {
+                    sendFullView();
+                }
+            } else {
+                close(Frame.Reason.UNAVAILABLE, "the server could not attach the client: " + failure);
+            }
+        });
+    }
+
+    /** The log stores only this hash, so that a reader of the log cannot take a client's place. */
+    private static String hash(String secret) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JDK has SHA-256", e);
+        }
+    }
+
+    private void sendFullView() {
+        phase = Phase.ATTACHED;
+        Clients clients = node.state().clients();
+        long applied = Objects.requireNonNull(clients.get(id)).applied();
+        sendViews(
+                gateway.publisher.add(this),
+                views -> new Frame.Attached(id, node.state().zxid(), views, applied, clients.resultsOf(id)));
+    }
+
+    // ---- Commands
+
+    private boolean submit(Frame.Command frame) {
+        long number = frame.number();
+        int bytes = frame.record().length;
+        Object command = node.state().decode(frame.record());
+        if (command == null
+                || number <= lastCommand
+                || openCommands >= Clients.WINDOW
+                || openBytes >= Frame.COMMAND_WINDOW_BYTES) {
+            return false;
+        }
+        lastCommand = number;
+        CommandRules.Rule rule = CommandRules.of(command);
+        Refusal denial = rule.check().apply(command, caller().rights());
+        if (denial != null) {
+            send(new Frame.Reply(number, Result.of(denial)));
+            return true;
+        }
+        openCommands++;
+        openBytes += bytes;
+        byte[] record = node.state()
+                .clients()
+                .encode(new Clients.Command.Forward(id, generation, number, frame.acknowledged(), frame.record()));
+        caller().commands().add(new Admission.Proposal(record, rule.lane(), (result, failure) -> {
+            explain(result, explained -> {
+                openCommands--;
+                openBytes -= bytes;
+                reply(number, explained, failure);
+            });
+        }));
+        return true;
+    }
+
+    /** Adds the largest user in the client's own namespace to a refusal for memory. The search needs no monitor. */
+    private void explain(@Nullable Object result, Consumer<@Nullable Object> then) {
+        String namespace = caller().hello().application().namespace();
+        if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.MEMORY && !namespace.isEmpty()) {
+            node.host().dispatchInternal(() -> {
+                Refusal explained = gateway.largestUser.explain(refusal, namespace);
+                node.runLocked(() -> then.accept(explained));
+            });
+        } else {
+            then.accept(result);
+        }
+    }
+
+    private void reply(long number, @Nullable Object result, @Nullable Throwable failure) {
+        if (result != null && !result.equals(Clients.DETACHED)) {
+            send(new Frame.Reply(number, Result.of(result)));
+        } else if (failure instanceof OverloadedException) {
+            reject(number, Frame.Rejection.OVERLOADED, failure);
+        } else if (failure instanceof PayloadTooLargeException) {
+            reject(number, Frame.Rejection.TOO_LARGE, failure);
+        } else if (failure instanceof StorageLowException) {
+            reject(number, Frame.Rejection.STORAGE_LOW, failure);
+        } else if (failure instanceof NotAppliedException && !(failure instanceof NodeClosedException)) {
+            reject(number, Frame.Rejection.OTHER, failure);
+        } else {
+            // The client's next attach settles the command.
+            close(Frame.Reason.UNAVAILABLE, "the server has no outcome for a command");
+        }
+    }
+
+    private void reject(long number, Frame.Rejection why, Throwable failure) {
+        send(new Frame.Rejected(number, why, String.valueOf(failure.getMessage())));
+    }
+
+    private boolean refute(byte[] record) {
+        if (!(node.state().decode(record) instanceof Sessions.Command.Refute refute)) {
+            return false;
+        }
+        Sessions.Session session = node.state().sessions().get(refute.session());
+        if (session != null
+                && session.peer() == id
+                && session.isSuspected()
+                && session.suspicion() == refute.suspicion()) {
+            gateway.admission.urgently(
+                    this,
+                    new Clients.Command.Forward(id, generation, Clients.UNORDERED, 0, record),
+                    (result, failure) -> {
+                        if (failure != null) {
+                            close(Frame.Reason.UNAVAILABLE, "the server could not keep the session alive: " + failure);
+                        }
+                    });
+        }
+        return true;
+    }
+
+    // ---- Read barriers
+
+    /** Returns the completion of a barrier that begins now. It covers no request that arrives later. */
+    RecipeHost.Completion onBarrierBegun() {
+        long covered = lastBarrier;
+        int queries = caller().answers().awaitingBarrier();
+        return (reached, failure) -> {
+            if (phase == Phase.AUTHENTICATED && reached instanceof Zxid zxid) {
+                welcome(Math.max(zxid.value(), node.state().zxid()));
+            } else if (phase == Phase.AUTHENTICATED && !standby) {
+                close(
+                        Frame.Reason.UNAVAILABLE,
+                        "the server is not ready: "
+                                + Objects.requireNonNullElse(node.host().notReadyReason(), "it has no quorum"));
+            } else if (isAttached() && failure == null) {
+                int window = caller().commands().windowBytes();
+                send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax(), window));
+                caller().answers().onBarrierPassed(queries);
+            } else if (isAttached() || phase == Phase.AUTHENTICATED) {
+                gateway.awaitBarrier(this);
+            }
+        };
+    }
+
+    // ---- Sending and closing
+
+    /** Returns the frame's size. */
+    int send(Frame frame) {
+        byte[] bytes = Frames.encode(frame);
+        if (maySend()) {
+            link.send(bytes);
+        }
+        return bytes.length;
+    }
+
+    /** Sends views that the client installs together. */
+    void sendViews(List<View> views, Function<List<View>, Frame> last) {
+        if (!maySend()) {
+            return;
+        }
+        Iterator<View> rest = limitInlineValues(views).iterator();
+        long batch = 0;
+        do {
+            List<View> part = Frames.nextPart(rest);
+            byte[] bytes = Frames.encode(rest.hasNext() ? new Frame.Part(part) : last.apply(part));
+            link.send(bytes);
+            batch += bytes.length;
+        } while (rest.hasNext());
+        largestBatch = Math.max(largestBatch, batch);
+    }
+
+    /** Many small messages would delay a renewal as a large one does, so the client fetches those beyond a window. */
+    private List<View> limitInlineValues(List<View> views) {
+        long free = Frame.ANSWER_WINDOW_BYTES - link.queuedBytes();
+        List<View> limited = new ArrayList<>(views.size());
+        for (View view : views) {
+            if (view instanceof View.Taken taken) {
+                free -= taken.message().value().length;
+                limited.add(free < 0 ? taken.withoutValue() : taken);
+            } else {
+                limited.add(view);
+            }
+        }
+        return limited;
+    }
+
+    private boolean maySend() {
+        if (node.host().isSuspended()) {
+            close(Frame.Reason.UNAVAILABLE, "the server is out of service until its state is repaired");
+        } else if (link.queuedBytes() > BEHIND_BYTES_MAX + largestBatch) {
+            close(Frame.Reason.UNAVAILABLE, "the client reads too slowly");
+        }
+        return phase != Phase.CLOSED;
+    }
+
+    void countSilence(long nanos) {
+        long unattached = standby ? STANDBY_SILENCE_NANOS : HANDSHAKE_NANOS;
+        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : unattached;
+        if (maySend() && silentNanos >= limit) {
+            close(Frame.Reason.UNAVAILABLE, "the client was silent for " + limit / 1_000_000 + " ms");
+        }
+        silentNanos += nanos;
+    }
+
+    void recheckToken() {
+        if (isAuthenticated()
+                && !caller().rights()
+                        .equals(gateway.tokens.apply(caller().hello().token()))) {
+            close(Frame.Reason.UNAVAILABLE, "the token was changed or removed");
+        }
+    }
+
+    void closeIfReplaced() {
+        if (!node.state().clients().isAttached(id, generation)) {
+            close(Frame.Reason.UNAVAILABLE, Clients.DETACHED.message());
+        }
+    }
+
+    @Override
+    public void onClosed(String cause) {
+        node.runLocked(() -> close(Frame.Reason.UNAVAILABLE, cause));
+    }
+
+    void close(Frame.Reason reason, String why) {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        LOG.debug("Closing the connection of the client at {}: {}", link.address(), why);
+        if (isAttached()) {
+            gateway.publisher.remove(this);
+            gateway.detach(id, generation);
+        }
+        phase = Phase.CLOSED;
+        if (isAuthenticated()) {
+            caller().commands().close();
+            caller().answers().close();
+        }
+        gateway.admission.cancelUrgent(this);
+        gateway.forget(this);
+        link.send(Frames.encode(new Frame.Bye(reason, why)));
+        link.close();
+    }
+
+    ClientInfo describe() {
+        Frame.Hello hello = caller().hello();
+        int claims = node.state().sessions().of(id).stream()
+                .mapToInt(session -> node.state().claimIdsOf(session.id()).size())
+                .sum();
+        String description = hello.description()
+                .substring(
+                        0, Math.min(DESCRIPTION_CHARS_MAX, hello.description().length()));
+        return new ClientInfo(
+                id,
+                Sessions.label(id),
+                caller().rights().name(),
+                hello.application().name(),
+                hello.application().namespace(),
+                link.address(),
+                description,
+                caller().since(),
+                claims,
+                caller().answers().subscriptions());
+    }
+}

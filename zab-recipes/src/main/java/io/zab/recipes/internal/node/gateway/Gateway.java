@@ -1,0 +1,233 @@
+package io.zab.recipes.internal.node.gateway;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.console.LargestUser;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.Clients;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves clients from a node. The public methods may be called by any thread, and everything else runs under the
+ * monitor of the node's {@link RecipeClient}.
+ */
+public final class Gateway {
+    /** The server's end of a link. */
+    public interface Accepted extends Link.Listener {
+        /** Returns null until the client's token is accepted. */
+        @Nullable
+        Rights rights();
+
+        /** Returns whether the client only keeps this link for a failover. A full server closes such links first. */
+        boolean isStandby();
+
+        /** Sets what runs, under the monitor, when the client begins to use this link. */
+        void onAttach(Runnable action);
+    }
+
+    /** From this many connections on, a barrier for each renewal would be most of an idle server's work. */
+    public static final int BATCHING_CONNECTIONS = 32;
+
+    private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    final Engine engine;
+    final RecipeClient node;
+    final Supplier<@Nullable String> clusterId;
+    final Function<String, @Nullable Rights> tokens;
+    final Admission admission;
+    final Publisher publisher;
+    final LargestUser largestUser;
+    final SharedMemory questionMemory;
+
+    private final Set<Connection> connections = new LinkedHashSet<>();
+    private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
+    private final Set<Connection> batch = new LinkedHashSet<>();
+    private long batchDueAt;
+    private boolean reading;
+    private boolean closed;
+
+    /**
+     * Creates the gateway of a started node. Both functions are called under the monitor.
+     *
+     * @param clusterId the same on all servers, and different after a restore; null while the node does not know it
+     * @param tokens returns null for an unknown token
+     */
+    public Gateway(Engine engine, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
+        this.engine = engine;
+        this.node = engine.client();
+        this.clusterId = clusterId;
+        this.tokens = tokens;
+        this.admission = new Admission(node);
+        this.publisher = new Publisher(engine);
+        this.largestUser = new LargestUser(node);
+        this.questionMemory = new SharedMemory(node.host().heapBytes() / 4);
+        node.runLocked(() -> {
+            node.observe(new StateListener() {
+                @Override
+                public void afterRecord() {
+                    publisher.afterRecord();
+                }
+
+                @Override
+                public void afterRestore() {
+                    closeAll("the server has installed a snapshot");
+                }
+
+                @Override
+                public void onClose(NodeClosedException cause) {
+                    close();
+                }
+            });
+            patrol();
+        });
+    }
+
+    public Accepted accept(Link link) {
+        return node.callLocked(() -> {
+            Connection connection = new Connection(this, link);
+            connections.add(connection);
+            if (closed) {
+                connection.close(Frame.Reason.UNAVAILABLE, "the server is stopping");
+            }
+            return connection;
+        });
+    }
+
+    /** Closes the connections whose token is gone or has other rights. Their clients connect again. */
+    public void recheckTokens() {
+        node.runLocked(() -> List.copyOf(connections).forEach(Connection::recheckToken));
+    }
+
+    public List<ClientInfo> clients() {
+        return node.callLocked(() -> connections.stream()
+                .filter(Connection::isAttached)
+                .map(Connection::describe)
+                .toList());
+    }
+
+    public void close() {
+        node.runLocked(() -> {
+            closed = true;
+            closeAll("the server is stopping");
+        });
+    }
+
+    private void closeAll(String why) {
+        List.copyOf(connections).forEach(connection -> connection.close(Frame.Reason.UNAVAILABLE, why));
+    }
+
+    void closeOneStandby(Rights rights) {
+        connections.stream()
+                .filter(each -> each.isStandby() && rights.equals(each.rights()))
+                .findFirst()
+                .ifPresent(each -> each.close(Frame.Reason.UNAVAILABLE, "another client needs the connection"));
+    }
+
+    void forget(Connection connection) {
+        connections.remove(connection);
+        awaitingBarrier.remove(connection);
+        batch.remove(connection);
+    }
+
+    // ---- Read barriers
+
+    /** Includes the connection in a barrier that begins after this call. All connections share one at a time. */
+    void awaitBarrier(Connection connection) {
+        awaitingBarrier.add(connection);
+        if (!reading) {
+            read();
+        }
+    }
+
+    /** Like {@link #awaitBarrier}, but the barrier may wait briefly for the renewals of other clients. */
+    void awaitBatchedBarrier(Connection connection) {
+        if (connections.size() < BATCHING_CONNECTIONS) {
+            awaitBarrier(connection);
+        } else if (batch.add(connection) && batch.size() == 1) {
+            batchDueAt = node.scheduler().now() + BATCH_NANOS;
+            node.scheduler().at(batchDueAt, this::flushBatch);
+        } else if (node.scheduler().now() >= batchDueAt) {
+            flushBatch(); // The alarm may wait behind thousands of the node's own.
+        }
+    }
+
+    private void flushBatch() {
+        awaitingBarrier.addAll(batch);
+        batch.clear();
+        if (!reading) {
+            read();
+        }
+    }
+
+    private void read() {
+        reading = !awaitingBarrier.isEmpty();
+        if (!reading) {
+            return;
+        }
+        List<RecipeHost.Completion> covered =
+                awaitingBarrier.stream().map(Connection::onBarrierBegun).toList();
+        awaitingBarrier.clear();
+        node.host()
+                .readBarrier(
+                        MountHost.Lane.CONTROL,
+                        node.settings().timeouts().followerTimeout().multipliedBy(2),
+                        (reached, failure) -> {
+                            covered.forEach(each -> each.complete(reached, failure));
+                            if (failure == null) {
+                                read();
+                            } else {
+                                node.scheduler().after(Admission.RETRY_NANOS, this::read);
+                            }
+                        });
+    }
+
+    // ---- Clients that are gone
+
+    /** Silence is counted in rounds, so that a pause of this process does not count as the clients' silence. */
+    private void patrol() {
+        if (closed) {
+            return;
+        }
+        long gap = 2 * node.settings().timeouts().heartbeat().toNanos();
+        Set<String> attaching = new TreeSet<>();
+        for (Connection connection : List.copyOf(connections)) {
+            connection.countSilence(gap);
+            if (!connection.isAttached()) {
+                attaching.add(connection.key());
+            }
+        }
+        // This finds the clients of an earlier process, and those whose link ended during the attach.
+        Clients clients = node.state().clients();
+        for (int id : clients.attachedTo(node.settings().self().value())) {
+            Clients.Row row = Objects.requireNonNull(clients.get(id));
+            if (!publisher.serves(id) && !attaching.contains(row.key())) {
+                detach(id, row.generation());
+            }
+        }
+        node.scheduler().after(gap, this::patrol);
+    }
+
+    void detach(int client, long generation) {
+        if (node.state().clients().isAttached(client, generation) && !node.isClosed()) {
+            var detach = new Clients.Command.Detach(client, generation);
+            admission.urgently(detach, detach, (result, failure) -> {
+                if (failure != null) {
+                    node.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.zab.recipes.internal.node.gateway;
+
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.config.PrefixIndex;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.Views;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.config.ConfigViews;
+import io.zab.recipes.internal.state.work.WorkState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Sends each attached client what a record has changed for it, before anything else can be sent. So a client that has
+ * read a frame has the views that its server had when it sent that frame.
+ */
+public final class Publisher {
+    /** The client fetches a larger message, so that it cannot delay a renewal. */
+    private static final int INLINE_VALUE_BYTES = 4 << 10;
+
+    private record Served(Connection connection, List<Long> sessions) {}
+
+    private record Changes(List<View> views, List<Long> prefixes) {}
+
+    private final Engine engine;
+    private final ReplicatedState state;
+    private final Views views;
+    private final Map<Integer, Served> byClient = new LinkedHashMap<>();
+    private final Map<Long, Connection> bySession = new LinkedHashMap<>();
+    private final PrefixIndex<Answers.Question> byName = new PrefixIndex<>();
+    private final PrefixIndex<Answers.Question> byPrefix = new PrefixIndex<>();
+    private long published;
+
+    public Publisher(Engine engine) {
+        this.engine = engine;
+        this.state = engine.client().state();
+        this.views = engine.client().views();
+    }
+
+    boolean serves(int client) {
+        return byClient.containsKey(client);
+    }
+
+    /** Begins to serve a client, and returns all its views. */
+    List<View> add(Connection connection) {
+        published = state.zxid();
+        indexSessions(connection);
+        return fullView(connection.id());
+    }
+
+    public List<View> fullView(int client) {
+        View.OwnSessions own = sessionsOf(client);
+        List<View> all = new ArrayList<>(List.of(own));
+        for (Sessions.Session session : own.sessions()) {
+            for (ClaimId claim : state.claimIdsOf(session.id())) {
+                all.add(viewOf(claim));
+                all.addAll(views.items(claim));
+            }
+        }
+        return all;
+    }
+
+    void remove(Connection connection) {
+        Served served = byClient.remove(connection.id());
+        if (served != null) {
+            served.sessions().forEach(bySession::remove);
+        }
+    }
+
+    private void indexSessions(Connection connection) {
+        remove(connection);
+        List<Long> ids = state.sessions().of(connection.id()).stream()
+                .map(Sessions.Session::id)
+                .toList();
+        ids.forEach(session -> bySession.put(session, connection));
+        byClient.put(connection.id(), new Served(connection, ids));
+    }
+
+    private View.OwnSessions sessionsOf(int client) {
+        List<Sessions.Session> own = state.sessions().of(client);
+        return new View.OwnSessions(
+                own,
+                own.stream()
+                        .map(Sessions.Session::id)
+                        .filter(id -> views.isAnnounced(id, true))
+                        .toList());
+    }
+
+    private View viewOf(ClaimId claim) {
+        View view = views.claim(claim);
+        return view instanceof View.Taken taken && taken.message().value().length > INLINE_VALUE_BYTES
+                ? taken.withoutValue()
+                : view;
+    }
+
+    // ---- Subscriptions
+
+    static boolean canFollow(Query query) {
+        return query instanceof Query.Prefix
+                || query instanceof Query.Versions
+                || query instanceof Query.LeaderOf
+                || query instanceof Query.Remaining;
+    }
+
+    void subscribe(Answers.Question question) {
+        indexOf(question).add(((Query.Named) question.query).name(), question);
+    }
+
+    void unsubscribe(Answers.Question question) {
+        indexOf(question).remove(((Query.Named) question.query).name(), question);
+    }
+
+    private PrefixIndex<Answers.Question> indexOf(Answers.Question question) {
+        return question.query instanceof Query.Prefix ? byPrefix : byName;
+    }
+
+    // ---- Records
+
+    void afterRecord() {
+        if (byClient.isEmpty()) {
+            return;
+        }
+        List<String> keys = ConfigViews.changedKeys(engine.configState());
+        Map<Connection, Changes> changed = new LinkedHashMap<>();
+        Function<Connection, Changes> changes = connection ->
+                changed.computeIfAbsent(connection, any -> new Changes(new ArrayList<>(), new ArrayList<>()));
+        // The claims come first, while the sessions that the record has ended are still indexed.
+        collectClaims(changes);
+        collectSessions(changes);
+        Set<String> prefixes = new LinkedHashSet<>();
+        keys.forEach(key -> byPrefix.collectPrefixesOf(key, prefixes));
+        prefixes.forEach(prefix -> byPrefix.get(prefix)
+                .forEach(watch -> changes.apply(watch.connection()).prefixes().add(watch.number)));
+        changed.forEach((connection, its) -> connection.sendViews(
+                its.views(), part -> new Frame.Update(published, state.zxid(), part, its.prefixes())));
+        published = state.zxid();
+
+        keys.forEach(key -> answerAgain(key, Query.Versions.class));
+        engine.lockState().changedNames().forEach(name -> answerAgain(name, Query.LeaderOf.class));
+        String opened = engine.latchState().justOpened();
+        if (opened != null) {
+            answerAgain(opened, Query.Remaining.class);
+        }
+    }
+
+    private void collectClaims(Function<Connection, Changes> changes) {
+        for (ClaimId claim : new LinkedHashSet<>(views.changedClaims())) {
+            Connection owner = bySession.get(claim.session());
+            if (owner != null) {
+                changes.apply(owner).views().add(viewOf(claim));
+            }
+        }
+        for (WorkState.OwnerChange change : new LinkedHashSet<>(views.ownerChanges())) {
+            Connection owner = bySession.get(change.owner().session());
+            if (owner != null) {
+                View item = views.item(change.owner(), change.item());
+                changes.apply(owner)
+                        .views()
+                        .add(item != null ? item : new View.LostItem(change.owner(), change.item()));
+            }
+        }
+    }
+
+    private void collectSessions(Function<Connection, Changes> changes) {
+        for (int client : new LinkedHashSet<>(state.changedClients())) {
+            Served served = byClient.get(client);
+            if (served != null) {
+                served.connection().closeIfReplaced();
+                if (served.connection().isAttached()) {
+                    indexSessions(served.connection());
+                    changes.apply(served.connection()).views().add(sessionsOf(client));
+                }
+            }
+        }
+    }
+
+    private void answerAgain(String name, Class<? extends Query> type) {
+        for (Answers.Question question : List.copyOf(byName.get(name))) {
+            if (type.isInstance(question.query)) {
+                question.answerSoon();
+            }
+        }
+    }
+}

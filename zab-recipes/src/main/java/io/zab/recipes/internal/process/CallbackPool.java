@@ -1,0 +1,278 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.Coordination;
+import io.zab.transport.Waiting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the application's callbacks: its listeners and the stages of its futures. One thread is enough while they return
+ * promptly. While they block, more are added, so a blocked callback delays the others only briefly.
+ *
+ * <p>If callbacks block all threads, they may be waiting for futures whose completions are queued behind them. The
+ * completions then move to reserve threads. There are two reserves, and the future of a request that a stage makes
+ * uses the other one, so blocked stages cannot occupy the threads that they wait for.
+ *
+ * <p>An application's own executor is called from these threads, so it may block, reject or run a task directly. The
+ * queue is bounded by the limits on operations, claims and work items.
+ */
+final class CallbackPool {
+    static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final int THREADS_MAX = 256;
+    private static final int RESERVE_THREADS_MAX = 64;
+    private static final long IDLE_SECONDS = 10;
+    private static final long CLOSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CLOSE_POLL_MILLIS = 1;
+
+    /** Whether the timer thread looks for stalls. It stops after a whole interval without callbacks. */
+    private enum Watch {
+        OFF,
+        ON,
+        RENEWED
+    }
+
+    private final AtomicReference<Watch> watch = new AtomicReference<>(Watch.OFF);
+    private final Runnable wakeTimer;
+    private final @Nullable Executor executor;
+    private final Consumer<Throwable> onFailure;
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    /** The tasks that the application's executor has received and not begun. */
+    private final Set<Task> handedOver = ConcurrentHashMap.newKeySet();
+
+    private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
+    private final ThreadPoolExecutor pool = newPool(THREADS_MAX);
+    private final ThreadPoolExecutor internal = newPool(1);
+    private final Stages outer = new Stages();
+    private final Stages nested = new Stages();
+    private volatile String name = "zab-recipes-callback";
+    private volatile boolean saturated;
+    /** Confined to the timer thread. */
+    private long checkedAt = System.nanoTime();
+
+    private final class Stages extends StageExecutor {
+        final ThreadPoolExecutor reserve = newPool(RESERVE_THREADS_MAX);
+
+        @Override
+        public void execute(Runnable completion) {
+            (saturated ? reserve : pool).execute(new Task(completion, this));
+            renewWatch();
+        }
+
+        @Override
+        protected boolean isOrdered() {
+            return false;
+        }
+
+        @Override
+        protected boolean isOccupiedByCaller() {
+            // The application's executor may have only one thread. This pool adds threads by itself.
+            return executor != null && current.get() != null;
+        }
+
+        @Override
+        protected String spareThreadName() {
+            return name + "-spare";
+        }
+    }
+
+    private final class Task implements Runnable {
+        final long queuedAt = System.nanoTime();
+        /** Null for a listener. */
+        final @Nullable Stages stages;
+
+        private final Runnable callback;
+
+        Task(Runnable callback, @Nullable Stages stages) {
+            this.callback = callback;
+            this.stages = stages;
+        }
+
+        @Override
+        public void run() {
+            if (executor == null) {
+                call();
+                return;
+            }
+            handedOver.add(this);
+            try {
+                executor.execute(this::callUnlessBegun);
+            } catch (RuntimeException | Error rejected) {
+                callUnlessBegun(); // No future may hang because the application has shut its executor down.
+            }
+        }
+
+        void callUnlessBegun() {
+            if (handedOver.remove(this)) {
+                call();
+            }
+        }
+
+        private void call() {
+            if (stages != null) {
+                stages.recordProgress();
+            }
+            current.set(this);
+            try {
+                callback.run();
+            } catch (OutOfMemoryError e) {
+                // Each recipe catches what the application throws, so this has cut the recipe's own work short.
+                onFailure.accept(e);
+            } catch (Throwable t) {
+                LOG.warn("A recipe callback threw an exception", t);
+            } finally {
+                current.set(null);
+            }
+        }
+    }
+
+    CallbackPool(@Nullable Executor executor, Consumer<Throwable> onFailure, Runnable wakeTimer) {
+        this.wakeTimer = wakeTimer;
+        this.onFailure = onFailure;
+        this.executor = executor;
+    }
+
+    private ThreadPoolExecutor newPool(int threadsMax) {
+        return new ThreadPoolExecutor(
+                1, threadsMax, IDLE_SECONDS, TimeUnit.SECONDS, new CallbackQueue(), this::newThread);
+    }
+
+    private List<ThreadPoolExecutor> pools() {
+        return List.of(pool, internal, outer.reserve, nested.reserve);
+    }
+
+    void name(String threadName) {
+        name = threadName;
+    }
+
+    private Thread newThread(Runnable body) {
+        threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+        Thread thread = new Thread(body, name);
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((dead, failure) -> onFailure.accept(failure));
+        threads.add(thread);
+        return thread;
+    }
+
+    /** Runs a listener. */
+    void execute(Runnable callback) {
+        pool.execute(new Task(callback, null));
+        renewWatch();
+    }
+
+    /** Call this after queueing a task, so that the timer thread either sees the task or is woken. */
+    private void renewWatch() {
+        if (watch.get() != Watch.RENEWED && watch.getAndSet(Watch.RENEWED) == Watch.OFF) {
+            wakeTimer.run();
+        }
+    }
+
+    /** Runs a short task of the recipes on a thread that callbacks cannot occupy. */
+    void executeInternal(Runnable task) {
+        internal.execute(task);
+    }
+
+    /** Returns the executor for the future of a request that the calling thread makes. */
+    StageExecutor stageExecutor() {
+        Task running = current.get();
+        return running != null && outer.equals(running.stages) ? nested : outer;
+    }
+
+    /** Returns the number of callbacks that have not begun. */
+    int backlog() {
+        return pool.getQueue().size()
+                + outer.reserve.getQueue().size()
+                + nested.reserve.getQueue().size()
+                + handedOver.size();
+    }
+
+    /**
+     * Adds threads where the oldest callback has waited too long. Returns the nanoseconds until the timer thread must
+     * call again; {@link Long#MAX_VALUE} if the next callback will wake it.
+     */
+    long growIfStalled(long now) {
+        if (watch.get() == Watch.OFF) {
+            return Long.MAX_VALUE;
+        }
+        if (now - checkedAt < STALL_NANOS / 2) {
+            return STALL_NANOS;
+        }
+        checkedAt = now;
+        pools().forEach(each -> growIfStalled(each, now));
+        saturated = pool.getActiveCount() >= THREADS_MAX;
+        if (saturated) {
+            moveCompletionsToReserves();
+        }
+        boolean idle = watch.getAndSet(Watch.ON) == Watch.ON
+                && !saturated
+                && pools().stream().allMatch(each -> each.getQueue().isEmpty() && each.getCorePoolSize() == 1);
+        return idle && watch.compareAndSet(Watch.ON, Watch.OFF) ? Long.MAX_VALUE : STALL_NANOS;
+    }
+
+    private static void growIfStalled(ThreadPoolExecutor pool, long now) {
+        int size = pool.getPoolSize();
+        if (pool.getQueue().peek() instanceof Task oldest && now - oldest.queuedAt >= STALL_NANOS) {
+            if (pool.getActiveCount() >= size) {
+                pool.setCorePoolSize(Math.min(pool.getMaximumPoolSize(), Math.max(1, 2 * size)));
+            }
+        } else if (pool.getCorePoolSize() > 1) {
+            pool.setCorePoolSize(1);
+        }
+    }
+
+    private void moveCompletionsToReserves() {
+        List<Runnable> queued = new ArrayList<>();
+        pool.getQueue().drainTo(queued);
+        for (Runnable each : queued) {
+            (each instanceof Task task && task.stages != null ? task.stages.reserve : pool).execute(each);
+        }
+    }
+
+    /**
+     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. A callback that the
+     * application's executor has not started by then runs in this pool, because the application may shut its executor
+     * down next. Callbacks submitted after this call still run.
+     */
+    void close() {
+        for (ThreadPoolExecutor each : pools()) {
+            each.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+            each.allowCoreThreadTimeOut(true);
+            // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
+            each.setCorePoolSize(each.getMaximumPoolSize());
+        }
+        saturated = true;
+        moveCompletionsToReserves();
+        long until = System.nanoTime() + CLOSE_STEP_NANOS;
+        awaitThreads(until);
+        Waiting.uninterruptibly(until, this::awaitExecutor);
+        handedOver.forEach(task -> (task.stages == null ? pool : task.stages.reserve).execute(task::callUnlessBegun));
+        awaitThreads(until + CLOSE_STEP_NANOS);
+    }
+
+    private void awaitThreads(long until) {
+        for (Thread thread : List.copyOf(threads)) {
+            if (!thread.equals(Thread.currentThread())) {
+                Waiting.forEnd(thread, until);
+            }
+        }
+    }
+
+    private boolean awaitExecutor(long nanos) throws InterruptedException {
+        long until = System.nanoTime() + nanos;
+        while (!handedOver.isEmpty() && until - System.nanoTime() > 0) {
+            Thread.sleep(CLOSE_POLL_MILLIS);
+        }
+        return handedOver.isEmpty();
+    }
+}

@@ -1,0 +1,63 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Refusal;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from
+ * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the client's monitor.
+ */
+public abstract class Claim {
+    protected final RecipeClient client;
+
+    // Maintained by Claims.
+    ClaimId id = ClaimId.NONE;
+
+    @Nullable
+    Lease lease;
+    /** Whether the command with the current id is known to have been applied. */
+    boolean applied;
+
+    long queuedAt;
+    /** The number of the last release or other outbox command that this node issued before the claim. */
+    long follows;
+
+    protected Claim(RecipeClient client) {
+        this.client = client;
+    }
+
+    /** Returns {@link ClaimId#NONE} while the claim waits for a session, and after it has ended. */
+    public final ClaimId claimId() {
+        return id;
+    }
+
+    protected final Lease lease() {
+        return Objects.requireNonNull(lease, "the claim has not been sent");
+    }
+
+    /**
+     * Returns the record that creates the claim. Called again, with a new id, if the claim must be resubmitted.
+     */
+    protected abstract byte[] command(ClaimId claim);
+
+    /** The claim exists in the replicated state and may have changed. */
+    protected abstract void refresh();
+
+    /** The command was applied and created no claim, because it asked not to wait. The claim has been removed. */
+    protected void onUnavailable() {}
+
+    /** The command was applied, but the state has no such claim now. By default it is submitted again. */
+    protected void onMissing() {
+        client.claims().resubmit(this);
+    }
+
+    /** The claim was rejected, the session was lost or the node has closed. The claim has been removed. */
+    protected abstract void fail(Throwable failure);
+
+    /** The replicated state has refused the claim, which has been removed. */
+    protected void onRefused(Refusal refusal) {
+        fail(refusal.toException());
+    }
+}

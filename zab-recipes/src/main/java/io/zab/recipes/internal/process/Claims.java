@@ -1,0 +1,252 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.DeadlinePassedException;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
+import io.zab.ResultLostException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Sessions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so
+ * its outcome is never unknown. If the node waits for room, the claim also waits here for that. To cancel a claim, the
+ * client proposes a withdrawal after it.
+ */
+public final class Claims {
+    private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final RecipeClient client;
+    private final Set<Claim> unsent = new LinkedHashSet<>();
+    private final Map<ClaimId, Claim> sent = new LinkedHashMap<>();
+    private long requests;
+    private int withdrawing;
+    private boolean sweepScheduled;
+    private boolean retryScheduled;
+    private long lastSentAt;
+
+    Claims(RecipeClient client) {
+        this.client = client;
+    }
+
+    public void add(Claim claim) {
+        if (client.isClosed()) {
+            claim.fail(client.closedException());
+        } else if (unsent.size() + sent.size() + withdrawing >= Limits.CLAIMS_PER_SESSION) {
+            claim.fail(ReplicatedState.tooManyClaims().toException());
+        } else {
+            claim.follows = client.outbox().issued();
+            resubmit(claim);
+        }
+    }
+
+    /** Returns this process's claim with that id; null if it has none. */
+    public @Nullable Claim find(ClaimId id) {
+        return sent.get(id);
+    }
+
+    void resubmit(Claim claim) {
+        forget(claim);
+        claim.queuedAt = client.scheduler().now();
+        unsent.add(claim);
+        client.session().demand();
+        flush();
+        scheduleSweep();
+    }
+
+    /** Stops tracking the claim, and leaves the replicated state as it is. */
+    public void forget(Claim claim) {
+        unsent.remove(claim);
+        sent.remove(claim.id);
+        claim.id = ClaimId.NONE;
+        claim.applied = false;
+    }
+
+    /** Stops tracking the claim, and ends it in the replicated state. */
+    public void withdraw(Claim claim, Outbox.Waiter waiter) {
+        ClaimId id = claim.id;
+        forget(claim);
+        withdraw(id, waiter);
+    }
+
+    /** Ends a claim that is no longer tracked. */
+    public void withdraw(ClaimId id, Outbox.Waiter waiter) {
+        if (id.isNone()) {
+            waiter.done(null);
+            return;
+        }
+        withdrawing++;
+        client.outbox().send(client.state().sessions().encode(new Sessions.Command.Withdraw(id)), failure -> {
+            withdrawing--;
+            waiter.done(failure);
+        });
+    }
+
+    void flush() {
+        Lease lease =
+                unsent.isEmpty() || retryScheduled ? null : client.session().usableLease();
+        if (lease != null && !client.announcer().announce(lease.session())) {
+            return;
+        }
+        while (lease != null && !unsent.isEmpty()) {
+            Claim claim = unsent.iterator().next();
+            if (!send(claim, lease)) {
+                flushWhenThereMayBeRoom();
+                return;
+            }
+            unsent.remove(claim);
+            lastSentAt = client.scheduler().now();
+        }
+    }
+
+    /** Returns false if the node has no room. */
+    private boolean send(Claim claim, Lease lease) {
+        if (claim instanceof SessionTask task) {
+            return task.runIn(lease.session());
+        }
+        ClaimId id = new ClaimId(lease.session(), requests + 1);
+        if (!client.host()
+                .tryPropose(claim.command(id), RecipeHost.NEVER, (result, failure) -> onResult(id, result, failure))) {
+            return false;
+        }
+        requests++;
+        claim.id = id;
+        claim.lease = lease;
+        sent.put(id, claim);
+        return true;
+    }
+
+    private void flushWhenThereMayBeRoom() {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            client.scheduler().after(ROOM_RETRY_NANOS, () -> {
+                retryScheduled = false;
+                flush();
+            });
+        }
+    }
+
+    private void onResult(ClaimId id, @Nullable Object result, @Nullable Throwable failure) {
+        Claim claim = sent.get(id);
+        if (claim == null) {
+            return;
+        }
+        if (failure != null && !(failure instanceof ResultLostException)) {
+            // Without a deadline, an outcome is unknown only because the node is stopping.
+            fail(
+                    claim,
+                    failure instanceof OutcomeUnknownException
+                            ? new NodeClosedException("Not granted: the node has stopped")
+                            : failure);
+        } else if (result instanceof Refusal suspected && suspected.cause() == Refusal.Cause.SESSION_SUSPECTED) {
+            resubmit(claim);
+        } else if (Boolean.FALSE.equals(result) && mayHaveOvertakenRelease(claim)) {
+            client.scheduler().after(Outbox.RETRY_NANOS, () -> {
+                if (sent.containsKey(id)) {
+                    resubmit(claim);
+                }
+            });
+        } else if (result instanceof Refusal refusal) {
+            forget(claim);
+            claim.onRefused(refusal);
+        } else if (Boolean.FALSE.equals(result)) {
+            forget(claim);
+            claim.onUnavailable();
+        } else {
+            claim.applied = true;
+            refresh(claim);
+        }
+    }
+
+    /** Releases can queue in the outbox or be retried, so the claim may have found the resource held by this node. */
+    boolean mayHaveOvertakenRelease(Claim claim) {
+        return client.outbox().hasPendingThrough(claim.follows);
+    }
+
+    void refreshChanged() {
+        for (ClaimId id : client.views().changedClaims()) {
+            Claim claim = sent.get(id);
+            if (claim != null) {
+                refresh(claim);
+            }
+        }
+    }
+
+    void refreshAll() {
+        List.copyOf(sent.values()).forEach(this::refresh);
+    }
+
+    private void refresh(Claim claim) {
+        if (client.views().hasClaim(claim.id)) {
+            claim.applied = true;
+            claim.refresh();
+        } else if (claim.applied) {
+            claim.onMissing();
+        }
+    }
+
+    /** Fails the claims that have waited longer than the propose timeout, while none could be sent. */
+    private void scheduleSweep() {
+        if (sweepScheduled || unsent.isEmpty()) {
+            return;
+        }
+        sweepScheduled = true;
+        // Wait a little longer than the command that opens the session, so that its failure can be reported as the
+        // cause.
+        long timeout = Checks.nanos(client.settings().proposeTimeout()) + 4 * Outbox.RETRY_NANOS;
+        client.scheduler().at(waitingSince(unsent.iterator().next()) + timeout, () -> {
+            long now = client.scheduler().now();
+            List<Claim> late = unsent.stream()
+                    .takeWhile(claim -> now - waitingSince(claim) >= timeout)
+                    .toList();
+            late.forEach(claim -> fail(claim, notSent(timeout / 1_000_000)));
+            sweepScheduled = false;
+            scheduleSweep();
+        });
+    }
+
+    private long waitingSince(Claim claim) {
+        return Math.max(claim.queuedAt, lastSentAt);
+    }
+
+    private NotAppliedException notSent(long millis) {
+        String peer = "Not applied: "
+                + (client.isRemote()
+                        ? "this client"
+                        : "peer " + client.settings().self());
+        Lease lease = client.session().usableLease();
+        if (lease != null && client.announcer().isMissing(lease.session())) {
+            return new DeadlinePassedException(
+                    peer + " could not announce its application within " + millis + " ms. Try again");
+        }
+        return lease != null
+                ? new OverloadedException(
+                        peer + " stayed at its outstandingMax limit for " + millis + " ms. Back off and retry")
+                : new DeadlinePassedException(peer + " had no session within " + millis + " ms. Cause: "
+                        + client.session().describeMissing());
+    }
+
+    void failAll(RuntimeException failure) {
+        List<Claim> all = new ArrayList<>(sent.values());
+        all.addAll(unsent);
+        all.forEach(claim -> fail(claim, failure));
+    }
+
+    private void fail(Claim claim, Throwable failure) {
+        forget(claim);
+        claim.fail(failure);
+    }
+}

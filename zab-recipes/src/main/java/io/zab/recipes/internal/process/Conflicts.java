@@ -1,0 +1,42 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Finds, in the local state, the conflicts with other deployments that keep a node from working. Any thread. */
+public final class Conflicts {
+    private Conflicts() {}
+
+    /**
+     * Describes a conflict that should halt this node's rollout. A job that the node has lost while it ran does not count,
+     * because all instances would leave service at once.
+     */
+    public static Optional<String> find(Coordination zab) {
+        Engine engine = Engine.of(zab);
+        return Optional.ofNullable(checkNamespace(engine.client()).refusal())
+                .or(() -> engine.client().callLocked(engine.jobs()::conflictSinceStart))
+                .map(Refusal::message);
+    }
+
+    /** Returns whether the cluster checks this node's namespace, and has not accepted it in the current session. */
+    public static boolean isNamespaceUnconfirmed(Coordination zab) {
+        RecipeClient client = Engine.of(zab).client();
+        return client.application().isNamed()
+                && client.isActive(Feature.APPLICATIONS)
+                && (!client.callLocked(() ->
+                                client.views().isAnnounced(client.session().id(), false))
+                        || checkNamespace(client).first(View.Amount.class).isEmpty());
+    }
+
+    private static Answer checkNamespace(RecipeClient client) {
+        long session = client.callLocked(client.session()::id);
+        return client.views()
+                .recent(new Query.NamespaceConflict(session, client.application()), Duration.ofMillis(100));
+    }
+}

@@ -1,0 +1,332 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.Codec;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.Overview;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.election.Election;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.node.DeadLetterLog;
+import io.zab.recipes.internal.node.LockKeySweeper;
+import io.zab.recipes.internal.node.NodeViews;
+import io.zab.recipes.internal.node.OverviewReader;
+import io.zab.recipes.internal.node.OverviewViews;
+import io.zab.recipes.internal.node.ShadowedNames;
+import io.zab.recipes.internal.node.TimedReleases;
+import io.zab.recipes.internal.process.barrier.BarrierHandle;
+import io.zab.recipes.internal.process.config.ConfigHandle;
+import io.zab.recipes.internal.process.config.NamespacedConfig;
+import io.zab.recipes.internal.process.counter.CounterHandle;
+import io.zab.recipes.internal.process.job.ControlHandle;
+import io.zab.recipes.internal.process.job.JobHandle;
+import io.zab.recipes.internal.process.job.Jobs;
+import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.latch.Latches;
+import io.zab.recipes.internal.process.lock.Candidates;
+import io.zab.recipes.internal.process.lock.ElectionHandle;
+import io.zab.recipes.internal.process.lock.LockHandle;
+import io.zab.recipes.internal.process.lock.LockRequests;
+import io.zab.recipes.internal.process.lock.ThreadOwnedLock;
+import io.zab.recipes.internal.process.queue.Consumers;
+import io.zab.recipes.internal.process.queue.QueueHandle;
+import io.zab.recipes.internal.process.work.WorkGroups;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.barrier.BarrierState;
+import io.zab.recipes.internal.state.config.ConfigState;
+import io.zab.recipes.internal.state.counter.CounterState;
+import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.internal.state.latch.LatchState;
+import io.zab.recipes.internal.state.lock.LockState;
+import io.zab.recipes.internal.state.queue.QueueState;
+import io.zab.recipes.internal.state.work.WorkState;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
+import io.zab.recipes.job.Schedule;
+import io.zab.recipes.latch.Latch;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedReadWriteLock;
+import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.queue.QueueConsumer;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** All recipes of one process, on any {@link RecipeHost}. Only the {@code run} methods start threads. */
+public final class Engine {
+    private static volatile @Nullable Function<Coordination, Engine> lookup;
+
+    private final RecipeClient client;
+    private final LockState locks;
+    private final QueueState queues;
+    private final WorkState work;
+    private final CounterState counters;
+    private final BarrierState barriers;
+    private final ThreadOwnedLock.Owners owners = new ThreadOwnedLock.Owners();
+    private final Candidates candidates;
+    private final ConfigHandle config;
+    private final ShadowedNames names;
+    private final WorkGroups groups;
+    private final LatchState latchState;
+    private final ConfigState configState;
+    private final Latches latches;
+    private final JobState jobState;
+    private final Jobs jobs;
+    private final Consumers consumers;
+
+    public Engine(RecipeHost host) {
+        ReplicatedState state = new ReplicatedState();
+        client = new RecipeClient(
+                state, host, Objects.requireNonNullElseGet(host.remoteViews(), () -> new NodeViews(this, state)));
+        locks = state.add(new LockState(state));
+        queues = state.add(new QueueState(state, new DeadLetterLog(client)));
+        configState = state.add(new ConfigState(state));
+        config = new ConfigHandle(client, configState);
+        client.observe(new LockKeySweeper(client, configState, locks));
+        work = state.add(new WorkState(state));
+        counters = state.add(new CounterState(state));
+        latchState = state.add(new LatchState(state));
+        latches = new Latches(client, latchState);
+        barriers = state.add(new BarrierState(state));
+        candidates = new Candidates(client);
+        groups = new WorkGroups(client, work);
+        jobState = state.add(new JobState(state));
+        jobs = new Jobs(client, jobState);
+        consumers = new Consumers(client);
+        client.observe(new TimedReleases(client, queues, jobs));
+        names = new ShadowedNames(
+                client, name -> state.isInUse(name) || jobState.job(name) != null || config.hasLocalKey(name));
+    }
+
+    public String fullName(Namespace namespace, String name) {
+        return names.resolve(namespace, name);
+    }
+
+    /** Lets {@link #of} work without a public method in {@link Coordination}. */
+    public static void setLookup(Function<Coordination, Engine> function) {
+        lookup = function;
+    }
+
+    public static Engine of(Coordination zab) {
+        return Objects.requireNonNull(lookup).apply(zab);
+    }
+
+    public Jobs jobs() {
+        return jobs;
+    }
+
+    public RecipeClient client() {
+        return client;
+    }
+
+    public LockState lockState() {
+        return locks;
+    }
+
+    public QueueState queueState() {
+        return queues;
+    }
+
+    public WorkState workState() {
+        return work;
+    }
+
+    public JobState jobState() {
+        return jobState;
+    }
+
+    public CounterState counterState() {
+        return counters;
+    }
+
+    public LatchState latchState() {
+        return latchState;
+    }
+
+    public ConfigState configState() {
+        return configState;
+    }
+
+    /** See {@link RecipeClient#isRemote}. */
+    public boolean isRemote() {
+        return client.isRemote();
+    }
+
+    public long limitBytes() {
+        Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO);
+        return limit.isEmpty() ? Limits.TOTAL_BYTES : limit.amount();
+    }
+
+    public long usedBytes() {
+        return client.views().recent(new Query.UsedBytes(), Duration.ZERO).amount();
+    }
+
+    /**
+     * Returns the overview on a node or a client. A client that has had no answer yet returns an empty one.
+     *
+     * @param listed null for all names
+     */
+    public Overview overviewOf(Namespace namespace, @Nullable Set<String> listed) {
+        Answer fetched = isRemote()
+                ? client.views()
+                        .recent(
+                                new Query.Summary(
+                                        namespace.prefix(),
+                                        Optional.ofNullable(listed).map(List::copyOf)),
+                                Duration.ZERO)
+                : Answer.NONE;
+        return OverviewViews.join(fetched, namespace)
+                .orElseGet(() -> overview(namespace, name -> listed == null || listed.contains(name)));
+    }
+
+    public Overview overview(Predicate<String> listed) {
+        return overview(Namespace.NONE, listed);
+    }
+
+    public Overview overview(Namespace namespace, Predicate<String> listed) {
+        return OverviewReader.read(this, namespace, listed);
+    }
+
+    /**
+     * Stops all consumers, runners and workers before it waits for any, so that their timeouts run together.
+     *
+     * @param timeout replaces the timeouts of consumers and runners, unless it is null
+     */
+    public void finishBackgroundWork(Scope scope, @Nullable Duration timeout) {
+        List<QueueConsumer> consuming = client.callLocked(() -> consumers.in(scope));
+        List<RunnerClient> runners = client.callLocked(jobs::all).stream()
+                .filter(runner -> scope.covers(runner.scope()))
+                .toList();
+        if (timeout != null) {
+            client.runLocked(() -> {
+                consumers.stopWithin(scope, timeout);
+                runners.forEach(runner -> runner.stopWithin(timeout));
+            });
+        }
+        for (QueueConsumer consumer : consuming) {
+            var unused = consumer.stop();
+        }
+        for (JobRunner runner : runners) {
+            var unused = runner.stop();
+        }
+        groups.drainAll(scope, timeout);
+        consuming.forEach(QueueConsumer::close);
+        runners.forEach(JobRunner::close);
+    }
+
+    public void finishBackgroundWorkWithDefault(Scope scope, Duration timeout) {
+        beginStop(scope, timeout);
+        finishBackgroundWork(scope, null);
+    }
+
+    /** Stops all consumers, runners and workers without waiting. The timeout applies where their options set none. */
+    public void beginStop(Scope scope, Duration timeout) {
+        client.runLocked(() -> {
+            consumers.stopWithDefault(scope, timeout);
+            jobs.all().stream()
+                    .filter(runner -> scope.covers(runner.scope()))
+                    .forEach(runner -> runner.stopWithDefault(timeout));
+        });
+        groups.drainAll(scope, Duration.ZERO);
+    }
+
+    /** Takes no further work, and waits for the node's running work within its timeouts. It interrupts nothing. */
+    public void drainBackgroundWork() {
+        List<CompletableFuture<Void>> drains = new ArrayList<>();
+        client.runLocked(() -> {
+            drains.addAll(consumers.drain());
+            jobs.all().forEach(runner -> drains.add(runner.drain()));
+        });
+        groups.drainAll(Scope.NODE, null);
+        drains.forEach(CompletableFuture::join);
+    }
+
+    List<Thread> electionThreads() {
+        return candidates.threads();
+    }
+
+    public FencedLock lock(String name) {
+        return new LockHandle(new LockRequests(client, locks, Kind.LOCK, name, 1), 1, owners);
+    }
+
+    public FencedReadWriteLock readWriteLock(String name) {
+        return LockHandle.readWrite(client, locks, name, owners);
+    }
+
+    public FencedSemaphore semaphore(String name, int permits) {
+        return new LockRequests(client, locks, Kind.SEMAPHORE, name, permits);
+    }
+
+    public Election election(String name) {
+        return new ElectionHandle(new LockRequests(client, locks, Kind.ELECTION, name, 1), candidates);
+    }
+
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
+        return queue(name, codec, options, Scope.NODE);
+    }
+
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
+        return new QueueHandle<>(client, queues, consumers, scope, name, codec, options);
+    }
+
+    public ConfigStore config() {
+        return config;
+    }
+
+    public ConfigStore config(Namespace namespace) {
+        return namespace.equals(Namespace.NONE) ? config : new NamespacedConfig(config, namespace, names);
+    }
+
+    public WorkGroup workGroup(String name, WorkOptions options) {
+        return workGroup(name, options, Scope.NODE);
+    }
+
+    public WorkGroup workGroup(String name, WorkOptions options, Scope scope) {
+        return groups.handle(name, options, scope);
+    }
+
+    public JobHandle job(String name, Schedule schedule, JobOptions options) {
+        return job(Namespace.NONE, name, schedule, options, Scope.NODE);
+    }
+
+    public JobHandle job(Namespace namespace, String name, Schedule schedule, JobOptions options, Scope scope) {
+        return new JobHandle(jobs, scope, namespace, fullName(namespace, name), schedule, options);
+    }
+
+    public JobControl jobControl(String name) {
+        return jobControl(Namespace.NONE, name);
+    }
+
+    public JobControl jobControl(Namespace namespace, String name) {
+        return new ControlHandle(jobs, namespace, fullName(namespace, name));
+    }
+
+    public Counter counter(String name) {
+        return new CounterHandle(client, counters, name);
+    }
+
+    public Latch latch(String name, int count) {
+        return latches.handle(name, count);
+    }
+
+    public Barrier barrier(String name, int parties) {
+        return new BarrierHandle(client, barriers, name, parties);
+    }
+}

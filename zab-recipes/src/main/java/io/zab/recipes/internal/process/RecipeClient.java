@@ -1,0 +1,500 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OverloadedException;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.node.HeapMonitor;
+import io.zab.recipes.internal.node.LeaderDuties;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recipes of one process: its copy of the replicated state, its session and its pending operations.
+ *
+ * <p>This object's monitor guards all of that. The apply thread, the application's threads and the timer thread each
+ * hold it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the
+ * monitor.
+ */
+public final class RecipeClient {
+    /**
+     * The maximum number of operations whose futures have not completed, so that a slow executor cannot pile up
+     * results.
+     */
+    private static final int OPERATIONS_MAX = 2 * Limits.CLAIMS_PER_SESSION;
+
+    private static final int BACKLOG_MAX = 8 * OPERATIONS_MAX;
+
+    private final ReplicatedState state;
+    private final RecipeHost host;
+    private final Views views;
+    private final Scheduler scheduler;
+    private final HeapMonitor heap;
+    private final SessionKeeper session = new SessionKeeper(this);
+    private final Claims claims = new Claims(this);
+    private final List<VersionGate> gates = List.of(
+            new VersionGate(this, 2, "0.3.0"), new VersionGate(this, 3, "0.4.0"), new VersionGate(this, 4, "0.5.0"));
+    private final Announcer announcer = new Announcer(this);
+    private final Outbox outbox = new Outbox(this);
+    private final SelfDescription description = new SelfDescription(this);
+    private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
+    private final LeaderDuties leader = new LeaderDuties(this);
+    private final List<StateListener> observers = new ArrayList<>();
+    private final ReentrantLock callers = new ReentrantLock();
+    private final AtomicInteger operations = new AtomicInteger();
+    private volatile RecipeHost.@Nullable Settings settings;
+    private volatile @Nullable String closedBecause;
+    private volatile Application application = Application.UNNAMED;
+    private volatile Origin origin = new Origin(true);
+    private volatile UnaryOperator<Refusal> explainer = UnaryOperator.identity();
+    private int managedTasks;
+
+    public RecipeClient(ReplicatedState state, RecipeHost host, Views views) {
+        this.state = state;
+        this.views = views;
+        this.host = host;
+        this.scheduler = new Scheduler(host);
+        this.heap = new HeapMonitor(this, state);
+        observers.add(announcer);
+        observers.add(heap);
+    }
+
+    // ---- Called by the host, which need not hold the monitor
+
+    /** To be called before the first session. */
+    public void setApplication(Application application) {
+        this.application = application;
+    }
+
+    /** To be called before the first session. */
+    public void setOrigin(Origin origin) {
+        this.origin = origin;
+    }
+
+    /** Sets what adds details to the refusal of an operation. It runs when the future completes. */
+    public void setExplainer(UnaryOperator<Refusal> explainer) {
+        this.explainer = explainer;
+    }
+
+    public synchronized void start(RecipeHost.Settings started) {
+        settings = started;
+    }
+
+    public synchronized Object apply(byte[] record, Transaction transaction) {
+        Object result = state.apply(record, transaction);
+        leader.afterChange(false);
+        afterRecord();
+        return result;
+    }
+
+    /** The views have changed by one record. The caller holds the monitor. */
+    public void afterRecord() {
+        session.refresh();
+        claims.refreshChanged();
+        observers.forEach(StateListener::afterRecord);
+    }
+
+    public synchronized Snapshot snapshot() {
+        return state.snapshot();
+    }
+
+    /** If the heap is too small for both states, it drops the old one first, and all callers wait for the new one. */
+    public void restore(DataInput in) throws IOException {
+        synchronized (this) {
+            if (!heap.holdsTwoStates()) {
+                state.discard();
+                try {
+                    readAndInstall(in);
+                } catch (IOException | RuntimeException | Error e) {
+                    close("the node could not restore a snapshot (" + e + ")");
+                    throw e;
+                }
+                return;
+            }
+        }
+        readAndInstall(in);
+    }
+
+    private void readAndInstall(DataInput in) throws IOException {
+        Runnable install = state.read(in, heap::beforeRestore);
+        synchronized (this) {
+            install.run();
+            leader.afterChange(true);
+            afterRestore();
+        }
+    }
+
+    /** All views have been replaced. The caller holds the monitor. */
+    public void afterRestore() {
+        session.refresh();
+        claims.refreshAll();
+        observers.forEach(StateListener::afterRestore);
+    }
+
+    /**
+     * Runs what is due, and returns the nanoseconds until the next call is needed; {@link Long#MAX_VALUE} for never.
+     */
+    public synchronized long poll() {
+        return scheduler.runDue();
+    }
+
+    /** The node leads this epoch and has applied all earlier ones. */
+    public synchronized void onLeading(long epoch) {
+        leader.begin(epoch);
+        observers.forEach(StateListener::onLeading);
+    }
+
+    public synchronized void onNotLeading() {
+        leader.end();
+    }
+
+    /** The leader has begun to synchronise a follower. */
+    public synchronized void onFollowerSync(int peer) {
+        leader.onFollowerSync(peer);
+    }
+
+    /** @param appliedZxid what this node had applied when the peer refused the connection */
+    public synchronized void onPeerGone(int peer, long appliedZxid) {
+        leader.onPeerGone(peer, appliedZxid);
+    }
+
+    /** Invalidates all holds, fails all waits, and rejects further calls. */
+    public synchronized void close(String because) {
+        if (closedBecause == null) {
+            closedBecause = because;
+            session.stop();
+            NodeClosedException closed = closedException();
+            gates.forEach(gate -> gate.failAll(closed));
+            claims.failAll(closed);
+            outbox.failWaiters(closed);
+            observers.forEach(observer -> observer.onClose(closed));
+        }
+    }
+
+    /** Returns whether an election task, a job or a work item is still running. */
+    public synchronized boolean hasManagedTasks() {
+        return managedTasks > 0;
+    }
+
+    /** After {@link #close}: proposes the end of the session, which frees everything that it holds. */
+    public synchronized void endSession() {
+        session.end();
+    }
+
+    // ---- Operations; the caller must not hold the monitor, because they may wait for room
+
+    /**
+     * Runs an action under the monitor for a call that thousands of threads may make at once. They queue for a separate
+     * lock first. Otherwise the apply thread would queue behind all of them, and the session could expire meanwhile.
+     */
+    public <T> T callLocked(Supplier<T> action) {
+        if (Thread.holdsLock(this)) {
+            return action.get();
+        }
+        callers.lock();
+        try {
+            synchronized (this) {
+                return action.get();
+            }
+        } catch (OutOfMemoryError e) {
+            host.fail(e); // The action may be half done.
+            throw e;
+        } finally {
+            callers.unlock();
+        }
+    }
+
+    /** Like {@link #callLocked}, without a result. */
+    public void runLocked(Runnable action) {
+        var unused = callLocked(() -> {
+            action.run();
+            return true;
+        });
+    }
+
+    /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
+    public <C, T> CompletableFuture<T> submit(
+            @Nullable Refusal refusal, RecipeState<C> part, C command, Function<Object, T> mapping) {
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        byte[] record = part.encode(command);
+        return operation(completion -> proposeOrWait(record, completion), mapping);
+    }
+
+    /** Reads a node's state linearizably. The reader runs under the monitor, and returns a result or a {@link Refusal}. */
+    public <T> CompletableFuture<T> read(Supplier<Object> reader, Function<Object, T> mapping) {
+        return operation(
+                completion -> host.readBarrier(
+                        MountHost.Lane.DIRECT_WAITING,
+                        settings().proposeTimeout(),
+                        (reached, failure) -> completion.complete(failure == null ? reader.get() : null, failure)),
+                mapping);
+    }
+
+    /** Reads linearizably, on a node or a client. */
+    public <T> CompletableFuture<T> query(Query query, Function<Answer, T> mapping) {
+        return operation(
+                completion -> views.read(
+                        query,
+                        MountHost.Lane.DIRECT_WAITING,
+                        settings().proposeTimeout(),
+                        onAnswer(completion, answer -> completion.complete(answer, null))),
+                answer -> mapping.apply((Answer) answer));
+    }
+
+    /** Returns the completion of a query, which passes a failure or a refusal on to the operation. */
+    public static RecipeHost.Completion onAnswer(RecipeHost.Completion operation, Consumer<Answer> then) {
+        return (result, failure) -> {
+            if (!(result instanceof Answer answer)) {
+                operation.complete(null, failure);
+            } else if (answer.refusal() != null) {
+                operation.complete(answer.refusal(), null);
+            } else {
+                then.accept(answer);
+            }
+        };
+    }
+
+    /**
+     * Starts an operation. {@code begin} runs without the monitor, and so does the mapping, when the future completes.
+     */
+    public <T> ZabFuture<T> operation(Consumer<RecipeHost.Completion> begin, Function<Object, T> mapping) {
+        return operation(new ZabFuture<>(host.stageExecutor()), begin, mapping);
+    }
+
+    /** Like {@link #operation(Consumer, Function)}, with the future to complete. */
+    public <T> ZabFuture<T> operation(
+            ZabFuture<T> future, Consumer<RecipeHost.Completion> begin, Function<Object, T> mapping) {
+        RuntimeException rejection = isClosed() ? closedException() : countOperation();
+        if (rejection != null) {
+            return ZabFuture.failed(rejection);
+        }
+        RecipeHost.Completion completion = (result, failure) -> future.decide(() -> {
+            uncountOperation();
+            if (failure != null) {
+                future.completeExceptionally(failure);
+            } else if (result instanceof Refusal refusal) {
+                future.completeExceptionally(explainer.apply(refusal).toException());
+            } else {
+                future.complete(mapping.apply(Objects.requireNonNull(result)));
+            }
+        });
+        try {
+            begin.accept(completion);
+        } catch (OverloadedException e) {
+            uncountOperation();
+            return ZabFuture.failed(e);
+        }
+        return future;
+    }
+
+    /** Like {@link #proposeOrWait}, for a record that bulk writes must not shut out, such as an acknowledgement. */
+    public void proposeWithPriority(byte[] record, RecipeHost.Completion completion) {
+        int version = ReplicatedState.versionOf(record);
+        boolean open = version == 1 || gate(version).isOpen();
+        if (!open || !tryPropose(record, completion)) {
+            proposeOrWait(record, completion);
+        }
+    }
+
+    /**
+     * Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. A
+     * record of a later version than 1 first passes its {@link VersionGate}.
+     */
+    public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
+        int version = ReplicatedState.versionOf(record);
+        if (version == 1 || gate(version).isOpen()) {
+            host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
+            return;
+        }
+        runLocked(() -> gate(version).whenOpen(failure -> {
+            if (failure == null) {
+                host.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
+            } else {
+                completion.complete(null, failure);
+            }
+        }));
+    }
+
+    /** Counts an operation whose future has not completed; returns the failure instead if there are too many. */
+    @Nullable
+    OverloadedException countOperation() {
+        // A waiting thread may complete a future whose callback then stays queued.
+        if (operations.incrementAndGet() <= OPERATIONS_MAX && host.callbackBacklog() <= BACKLOG_MAX) {
+            return null;
+        }
+        uncountOperation();
+        return new OverloadedException(
+                "Not applied: " + OPERATIONS_MAX
+                        + " recipe operations have not completed. Wait for some, and check that the callback executor is running");
+    }
+
+    void uncountOperation() {
+        operations.decrementAndGet();
+    }
+
+    /** The mapping for an operation without a result. */
+    @SuppressWarnings("NullAway") // Null is the only value of Void.
+    public static Void noResult(Object result) {
+        return null;
+    }
+
+    // ---- For the recipes' clients
+
+    /** Proposes a record with the default deadline; see {@link RecipeHost#tryPropose}. */
+    public boolean tryPropose(byte[] record, RecipeHost.Completion completion) {
+        return host.tryPropose(record, settings().proposeTimeout(), completion);
+    }
+
+    public void observe(StateListener observer) {
+        observers.add(observer);
+    }
+
+    /** @throws IllegalStateException if the node has not been started */
+    public boolean isClosed() {
+        settings();
+        return closedBecause != null;
+    }
+
+    public void requireOpen() {
+        if (isClosed()) {
+            throw closedException();
+        }
+    }
+
+    public NodeClosedException closedException() {
+        return new NodeClosedException("Not applied: " + closedBecause
+                + ", so its holds are lost and its waits have ended." + " Use the Coordination of a running node");
+    }
+
+    public static NotAppliedException suspendedException() {
+        return new NotAppliedException(
+                "Not applied: this node is out of service until its state is repaired. Use another node");
+    }
+
+    public RecipeHost.Settings settings() {
+        RecipeHost.Settings started = settings;
+        if (started == null) {
+            throw new IllegalStateException("No node has been started with this Coordination."
+                    + " Pass its mount() to ZabNodeBuilder.mount, then call start()");
+        }
+        return started;
+    }
+
+    public void beginManagedTask() {
+        managedTasks++;
+    }
+
+    public void endManagedTask() {
+        if (--managedTasks == 0) {
+            notifyAll();
+        }
+    }
+
+    public Views views() {
+        return views;
+    }
+
+    /** Returns whether this process is a client of a server. Any thread. */
+    public boolean isRemote() {
+        return host.remoteViews() != null;
+    }
+
+    /** On a client it stays empty, and only encodes commands. Handles read the {@link #views}. */
+    public ReplicatedState state() {
+        return state;
+    }
+
+    public RecipeHost host() {
+        return host;
+    }
+
+    public HeapMonitor heap() {
+        return heap;
+    }
+
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    public SessionKeeper session() {
+        return session;
+    }
+
+    public Claims claims() {
+        return claims;
+    }
+
+    /** Returns the feature's gate. While it is closed, what worked before must use the older records. */
+    public VersionGate gate(Feature feature) {
+        return gate(feature.version());
+    }
+
+    private VersionGate gate(int version) {
+        return gates.get(version - 2);
+    }
+
+    /** Returns whether the feature's version is active, even if operations still wait at its gate. Any thread. */
+    public boolean isActive(Feature feature) {
+        return host.activeVersion() >= feature.version();
+    }
+
+    public SelfDescription description() {
+        return description;
+    }
+
+    public Outbox outbox() {
+        return outbox;
+    }
+
+    /** Any thread. */
+    public Application application() {
+        return application;
+    }
+
+    /** Returns the origin of the application's name; null if it has no name. Any thread. */
+    public @Nullable Origin origin() {
+        return application.isNamed() ? origin : null;
+    }
+
+    Announcer announcer() {
+        return announcer;
+    }
+
+    ExpiredWaits expiredWaits() {
+        return expiredWaits;
+    }
+
+    public boolean isLeading() {
+        return leader.isLeading();
+    }
+
+    void onSession() {
+        claims.flush();
+        observers.forEach(StateListener::onSession);
+    }
+}

@@ -1,0 +1,126 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.MountHost;
+import io.zab.PeerId;
+import io.zab.Timeouts;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@link RecipeClient} needs from its node. A real node and the simulator implement it.
+ *
+ * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
+ * monitor. A completion runs later, while the caller holds that monitor.
+ */
+public interface RecipeHost extends Platform {
+    /** The deadline of a request that is never given up. */
+    Duration NEVER = Duration.ofDays(36_500);
+
+    /** Receives a command's result, or the core's exception. Exactly one of them is null. */
+    interface Completion {
+        void complete(@Nullable Object result, @Nullable Throwable failure);
+    }
+
+    /**
+     * The facts about a node that do not change, and the source of its payload limit.
+     *
+     * @param processId a random number that tells this process from the peer's earlier ones
+     */
+    record Settings(
+            PeerId self,
+            long processId,
+            Duration lease,
+            boolean fastRelease,
+            Timeouts timeouts,
+            Duration proposeTimeout,
+            IntSupplier payloadBytesMax) {}
+
+    /** Returns the maximum heap; {@link Long#MAX_VALUE} if it has no limit. Any thread. */
+    default long heapBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns the state that the heap holds, if the user has set that. */
+    default OptionalLong heapCapacity() {
+        return OptionalLong.empty();
+    }
+
+    /** Returns the views of a client; null on a node. */
+    default @Nullable Views remoteViews() {
+        return null;
+    }
+
+    /** Returns the ids of the voters, as far as this node knows. */
+    default Set<Integer> voters() {
+        return Set.of();
+    }
+
+    /**
+     * Proposes a record. Records are applied in the order of these calls.
+     *
+     * @throws io.zab.OverloadedException only on the waiting lane, instead of calling the completion. So use that lane
+     *     only to begin a {@link RecipeClient#operation}
+     */
+    void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);
+
+    /**
+     * Like {@link #propose} on the priority lane, but proposes nothing and returns false if the node {@linkplain
+     * #waitsForRoom waits for room} and has none.
+     */
+    default boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
+        propose(record, MountHost.Lane.PRIORITY, deadline, completion);
+        return true;
+    }
+
+    /** See {@link MountHost#propose}. Only a real node supports it. The caller must not hold the client's monitor. */
+    default CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
+        throw new UnsupportedOperationException("This host has no node");
+    }
+
+    /** Returns whether requests wait instead of failing while the node is at its request limit. */
+    default boolean waitsForRoom() {
+        return false;
+    }
+
+    /** Completes once this node has applied everything that was committed before the call. */
+    void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion);
+
+    /** See {@link MountHost#isStandalone}. */
+    default boolean isStandalone() {
+        return false;
+    }
+
+    /** See {@link io.zab.NodeStatus#notReadyReason}. */
+    default @Nullable String notReadyReason() {
+        return null;
+    }
+
+    /** See {@link MountHost#isSuspended}. */
+    default boolean isSuspended() {
+        return false;
+    }
+
+    /** Returns whether the mount is active. */
+    boolean isActive();
+
+    /** Returns the active version of the mount. The default suits a host whose nodes all run this code. */
+    default int activeVersion() {
+        return ReplicatedState.VERSION;
+    }
+
+    /** See {@link MountHost#requestVersion}. */
+    default void requestVersion() {}
+
+    /** See {@link MountHost#describeInactiveVersion}. */
+    default String describeInactiveVersion() {
+        return "the version is not active yet";
+    }
+
+    /** On the leader: returns whether the peer follows this node and was heard from within a follower timeout. */
+    boolean isReachable(int peer);
+}

@@ -1,0 +1,209 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.transport.Waiting;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The timer thread and the callback threads of an {@link Engine}, in a node or in a client. */
+public abstract class RecipeThreads implements Platform {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Nothing depends on this limit. It bounds the harm of a missed wake-up. */
+    private static final long SLEEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Alarms get a turn after this many events, so that a stream of failed requests cannot stop the lease's renewal. */
+    private static final int EVENTS_PER_POLL = 64;
+
+    private static final int DEEP_STACK_FRAMES = 512;
+
+    protected final CoordinationOptions options;
+    private final CallbackPool callbacks;
+    /** Bounded by the node's permits and by the rate of its role changes. */
+    private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+
+    private final Thread timer = new Thread(this::runTimer);
+    private volatile boolean stopped;
+    /** Repeats the timer thread's permit, which a wait for a lock may consume. */
+    private volatile boolean woken;
+
+    protected RecipeThreads(CoordinationOptions options) {
+        this.options = options;
+        this.callbacks = new CallbackPool(options.executor().orElse(null), this::fail, this::wakeUp);
+    }
+
+    public abstract Engine engine();
+
+    private RecipeClient client() {
+        return engine().client();
+    }
+
+    /** Gives the client the names of its application. */
+    protected final void identify(RecipeClient client) {
+        client.setApplication(new Application(options.application(), options.formerApplication(), options.namespace()));
+        client.setOrigin(new Origin(!options.usesDefaultApplication()));
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return options.clock().millis();
+    }
+
+    @Override
+    public boolean allowsBlocking() {
+        return true;
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        callbacks.execute(task);
+    }
+
+    @Override
+    public void dispatchInternal(Runnable task) {
+        callbacks.executeInternal(task);
+    }
+
+    /** A woken thread may overtake the caller every time. So a caller with a deep stack gets time to add its stage. */
+    @Override
+    public void deferRejection(Runnable report) {
+        if (StackWalker.getInstance().walk(Stream::count) < DEEP_STACK_FRAMES) {
+            post(report);
+        } else {
+            dispatchInternal(() -> {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                post(report);
+            });
+        }
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return callbacks.stageExecutor();
+    }
+
+    @Override
+    public int callbackBacklog() {
+        return callbacks.backlog();
+    }
+
+    @Override
+    public void wakeUp() {
+        woken = true;
+        LockSupport.unpark(timer);
+    }
+
+    // ---- Timer thread
+
+    protected void post(Runnable event) {
+        inbox.add(event);
+        if (stopped) {
+            callbacks.executeInternal(this::drainInbox);
+        } else {
+            wakeUp();
+        }
+    }
+
+    private void drainInbox() {
+        runEvents(Integer.MAX_VALUE);
+    }
+
+    private void runEvents(int limit) {
+        Runnable event;
+        for (int count = 0; count < limit && (event = inbox.poll()) != null; count++) {
+            runLocked(event);
+        }
+    }
+
+    protected void runLocked(Runnable action) {
+        try {
+            synchronized (client()) {
+                action.run();
+            }
+        } catch (Throwable e) {
+            stopAfter(e);
+        }
+    }
+
+    /** The client's state is unknown now, so its holds must not stay valid. */
+    private void stopAfter(Throwable failure) {
+        fail(failure);
+        client().close("the recipes of this process failed with " + failure);
+    }
+
+    private void runTimer() {
+        while (!stopped) {
+            runEvents(EVENTS_PER_POLL);
+            woken = false;
+            long wait = 0;
+            try {
+                wait = client().poll();
+                wait = Math.min(wait, callbacks.growIfStalled(System.nanoTime()));
+            } catch (Throwable e) {
+                stopAfter(e);
+            }
+            if (!woken && inbox.isEmpty() && !stopped) {
+                LockSupport.parkNanos(this, Math.min(wait, SLEEP_MAX_NANOS));
+            }
+            Thread.interrupted();
+        }
+    }
+
+    // ---- Start and end
+
+    protected void startTimer(String name) {
+        callbacks.name(name + "-callback");
+        timer.setName(name);
+        timer.setDaemon(true);
+        timer.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
+        timer.start();
+    }
+
+    /** Ends the holds, and frees them in the cluster once their tasks have stopped. */
+    protected void endSession(String because) {
+        client().close(because);
+        boolean tasksStopped = Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, this::awaitManagedTasks);
+        if (tasksStopped) {
+            client().endSession();
+        } else {
+            LOG.warn(
+                    "An election task, job or work item did not stop within a second of close(). The session is left to expire");
+        }
+    }
+
+    private boolean awaitManagedTasks(long nanos) throws InterruptedException {
+        long until = System.nanoTime() + nanos;
+        synchronized (client()) {
+            while (client().hasManagedTasks() && until - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(client(), until - System.nanoTime());
+            }
+            return !client().hasManagedTasks();
+        }
+    }
+
+    protected void stopThreads() {
+        stopped = true;
+        wakeUp();
+        long until = System.nanoTime() + TASKS_STOP_NANOS;
+        Waiting.forEnd(timer, until);
+        drainInbox();
+        engine().electionThreads().stream()
+                .filter(thread -> !thread.equals(Thread.currentThread()))
+                .forEach(thread -> Waiting.forEnd(thread, until));
+        callbacks.close();
+    }
+}

@@ -1,0 +1,73 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.NodeClosedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Query;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** The committed forced releases whose callers wait for a hold or a run to end. The caller holds the client's monitor. */
+public final class ReleaseWaits implements StateListener {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final RecipeClient client;
+    private final String released;
+    private final Set<Pending> pending = new LinkedHashSet<>();
+
+    /** @param released "hold" or "run" */
+    public ReleaseWaits(RecipeClient client, String released) {
+        this.client = client;
+        this.released = released;
+        client.observe(this);
+    }
+
+    /** @param expiry gives the nanoseconds that the release can take, and 0 once it is over */
+    public void await(String label, Query expiry, RecipeHost.Completion completion) {
+        Pending wait = new Pending(label, expiry, completion);
+        pending.add(wait);
+        wait.poll();
+    }
+
+    @Override
+    public void onClose(NodeClosedException closed) {
+        List.copyOf(pending).forEach(Pending::poll);
+    }
+
+    private final class Pending {
+        private final String label;
+        private final Query expiry;
+        private final RecipeHost.Completion completion;
+        private final long timeoutAt =
+                client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout());
+        private long expiryNanos;
+
+        Pending(String label, Query expiry, RecipeHost.Completion completion) {
+            this.label = label;
+            this.expiry = expiry;
+            this.completion = completion;
+        }
+
+        void poll() {
+            client.views().fetch(expiry, (result, failure) -> {
+                long nanos = result instanceof Answer answer && answer.refusal() == null ? answer.amount() : -1;
+                expiryNanos = Math.max(expiryNanos, nanos);
+                boolean ended = nanos == 0;
+                if (!ended && !client.isClosed() && client.scheduler().now() < timeoutAt + expiryNanos) {
+                    client.scheduler().after(POLL_NANOS, this::poll);
+                } else if (pending.remove(this)) {
+                    completion.complete(ended ? true : null, ended ? null : notEnded());
+                }
+            });
+        }
+
+        private OutcomeUnknownException notEnded() {
+            return new OutcomeUnknownException("The forced release of " + label + " is committed, but this node "
+                    + (client.isClosed() ? "closed" : "timed out") + " before the " + released
+                    + " had ended. Repeat the call with the same token to wait for that");
+        }
+    }
+}

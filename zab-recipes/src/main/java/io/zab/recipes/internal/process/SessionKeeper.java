@@ -1,0 +1,262 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.state.Sessions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens this process's session on first use, renews its lease, refutes suspicions, and replaces the session when its
+ * lease runs out. It never adopts a session of an earlier process. See {@link Sessions} for why this is safe.
+ */
+public final class SessionKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final int RENEWALS_PER_LEASE = 10;
+
+    /**
+     * One session, from its first open command until its lease runs out. Late completions of an older one are ignored.
+     */
+    private static final class Attempt {
+        final long nonce;
+        final long proposedAt;
+        /** 0 until the state shows the session. */
+        long id;
+        /** Null until the session is known to be valid. */
+        @Nullable
+        Lease lease;
+        /** The suspicion that was last answered; 0 once the state shows none. */
+        long refuted;
+        /** Whether the lease has no time limit, and so needs no renewals. */
+        boolean unlimited;
+
+        Attempt(long nonce, long proposedAt) {
+            this.nonce = nonce;
+            this.proposedAt = proposedAt;
+        }
+    }
+
+    private final RecipeClient client;
+    private @Nullable Attempt current;
+    private long attempts;
+    private long stoppedSession;
+    private @Nullable Throwable lastFailure;
+
+    SessionKeeper(RecipeClient client) {
+        this.client = client;
+    }
+
+    /** Opens a session, unless there is one. */
+    public void demand() {
+        if (current == null && !client.isClosed()) {
+            Attempt attempt = new Attempt(
+                    client.settings().processId() + ++attempts,
+                    client.scheduler().now());
+            current = attempt;
+            proposeOpen(attempt);
+        }
+    }
+
+    /** Returns the lease if the session is valid and not suspected; else null. */
+    public @Nullable Lease usableLease() {
+        Lease lease = current == null ? null : current.lease;
+        Sessions.Session session = lease == null ? null : client.views().session(lease.session());
+        return lease != null && session != null && !session.isSuspected() && lease.isValid() ? lease : null;
+    }
+
+    /** Returns the session's id; 0 if there is none. */
+    public long id() {
+        return current == null ? 0 : current.id;
+    }
+
+    /** Explains why there is no usable session. */
+    String describeMissing() {
+        String notReady = client.host().notReadyReason();
+        if (notReady != null) {
+            return (client.isRemote() ? "the client" : "the node") + " is not ready: " + notReady;
+        }
+        return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
+    }
+
+    private boolean isCurrent(Attempt attempt) {
+        return current != null && current.nonce == attempt.nonce;
+    }
+
+    private long leaseNanos() {
+        return client.settings().lease().toNanos();
+    }
+
+    private void proposeOpen(Attempt attempt) {
+        RecipeHost.Settings settings = client.settings();
+        byte[] open = client.state()
+                .sessions()
+                .encode(new Sessions.Command.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
+        client.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
+            if (isCurrent(attempt) && attempt.id == 0) {
+                lastFailure = failure;
+                client.scheduler().after(Outbox.RETRY_NANOS, () -> {
+                    if (isCurrent(attempt) && attempt.id == 0) {
+                        proposeOpen(attempt);
+                    }
+                });
+            }
+        });
+    }
+
+    /** Compares the session with the replicated state and the clock. */
+    void refresh() {
+        Attempt attempt = current;
+        if (attempt == null || (attempt.id == 0 && !findOpened(attempt))) {
+            return;
+        }
+        Sessions.Session session = client.views().session(attempt.id);
+        if (attempt.lease != null && !attempt.lease.isValid()) {
+            lapse(
+                    attempt,
+                    "it could not be renewed for " + client.settings().lease().toMillis()
+                            + (client.isRemote()
+                                    ? " ms, because this process was paused or reached no server with a quorum"
+                                    : " ms, because this node was paused, had no quorum or did not apply transactions"));
+        } else if (client.host().isSuspended()) {
+            // A wrong state could grant what another node holds.
+            lapse(attempt, "the node is out of service until its state is repaired");
+        } else if (session == null) {
+            lapse(attempt, "the cluster ended it");
+        } else if (session.isSuspected() && attempt.refuted != session.suspicion()) {
+            attempt.refuted = session.suspicion();
+            refute(attempt, session.suspicion());
+        } else if (!session.isSuspected() && attempt.refuted != 0) {
+            attempt.refuted = 0;
+            renew(attempt);
+            client.claims().flush();
+        }
+    }
+
+    private boolean findOpened(Attempt attempt) {
+        List<Sessions.Session> own = client.views().ownSessions().stream()
+                .filter(session -> session.nonce() == attempt.nonce)
+                .toList();
+        if (own.isEmpty()) {
+            return false;
+        }
+        attempt.id = own.get(0).id();
+        // No suspicion can precede the open command, so proposing it counts as a renewal. If half of that lease has
+        // already passed, renew at once instead.
+        if (client.scheduler().now() - attempt.proposedAt < leaseNanos() / 2) {
+            extend(attempt, attempt.proposedAt);
+        } else {
+            renew(attempt);
+        }
+        scheduleRenewal(attempt);
+        return true;
+    }
+
+    private void refute(Attempt attempt, long suspicion) {
+        byte[] refute = client.state().sessions().encode(new Sessions.Command.Refute(attempt.id, suspicion));
+        client.host().propose(refute, MountHost.Lane.URGENT, client.settings().lease(), (result, failure) -> {
+            if (failure != null && attempt.refuted == suspicion) {
+                attempt.refuted = -1; // The next refresh tries again.
+                if (attempt.unlimited) {
+                    client.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, this::refresh);
+                }
+            }
+        });
+    }
+
+    private void scheduleRenewal(Attempt attempt) {
+        client.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
+            refresh();
+            if (isCurrent(attempt) && !attempt.unlimited) {
+                renew(attempt);
+                scheduleRenewal(attempt);
+            }
+        });
+    }
+
+    private void renew(Attempt attempt) {
+        long began = client.scheduler().now();
+        client.host().readBarrier(MountHost.Lane.CONTROL, client.settings().lease(), (reached, failure) -> {
+            if (!isCurrent(attempt)) {
+                return;
+            }
+            lastFailure = failure;
+            Sessions.Session session = client.views().session(attempt.id);
+            if (failure == null && session != null && !session.isSuspected()) {
+                extend(attempt, began);
+            }
+        });
+    }
+
+    private void extend(Attempt attempt, long renewalBegan) {
+        // A standalone node applies the end of its session before any later grant, so its lease needs no time limit.
+        attempt.unlimited = client.host().isStandalone();
+        long until = renewalBegan + (attempt.unlimited ? RecipeHost.NEVER.toNanos() : leaseNanos());
+        if (attempt.lease != null) {
+            attempt.lease.extendTo(until);
+        } else if (client.scheduler().now() < until) {
+            Lease lease = new Lease(attempt.id, client.scheduler(), until);
+            attempt.lease = lease;
+            lastFailure = null;
+            watchExpiry(attempt, lease);
+            client.onSession();
+        }
+    }
+
+    private void watchExpiry(Attempt attempt, Lease lease) {
+        client.scheduler().at(lease.validUntil(), () -> {
+            refresh();
+            if (isCurrent(attempt)) {
+                watchExpiry(attempt, lease);
+            }
+        });
+    }
+
+    /** The old session is not closed, so code that still uses its holds has until its expiry to stop. */
+    private void lapse(Attempt attempt, String why) {
+        current = null;
+        // Opening the next session also makes the cluster suspect this one.
+        demand();
+        if (attempt.lease != null) {
+            attempt.lease.end();
+            String self = client.isRemote()
+                    ? "This client"
+                    : "Peer " + client.settings().self();
+            String text = self + " lost its session: " + why
+                    + ". Its holds are lost and its waits have ended. It opens a new session, so try again";
+            LOG.warn(text);
+            SessionLostException lost = new SessionLostException(text);
+            client.claims().failAll(lost);
+            client.outbox().failWaiters(lost);
+        }
+    }
+
+    /** Ends the lease at once, and opens a new session. */
+    public void abandon(String why) {
+        if (current != null) {
+            lapse(current, why);
+        }
+    }
+
+    void stop() {
+        if (current != null) {
+            stoppedSession = current.id;
+            if (current.lease != null) {
+                current.lease.end();
+            }
+            current = null;
+        }
+    }
+
+    void end() {
+        if (stoppedSession != 0) {
+            byte[] close = client.state().sessions().encode(new Sessions.Command.Close(stoppedSession));
+            // If this proposal fails, the session expires later by itself.
+            client.host()
+                    .propose(close, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {});
+            stoppedSession = 0;
+        }
+    }
+}

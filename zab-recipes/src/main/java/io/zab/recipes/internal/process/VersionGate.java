@@ -1,0 +1,88 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.DeadlinePassedException;
+import io.zab.OverloadedException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Checks;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds operations back until a version of the mount is active, and asks for its activation meanwhile. The node itself
+ * would hold all later records back behind such a record, including those that keep the session alive. All methods but
+ * {@link #isOpen} run under the client's monitor.
+ */
+public final class VersionGate {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record Waiting(Outbox.Waiter waiter, long untilNanos) {}
+
+    private final RecipeClient client;
+    private final int version;
+    private final String release;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private volatile boolean polling;
+
+    /** @param release the first release of zab that has the version */
+    VersionGate(RecipeClient client, int version, String release) {
+        this.version = version;
+        this.release = release;
+        this.client = client;
+    }
+
+    /** Returns whether a record of this version may be proposed at once. Any thread. */
+    public boolean isOpen() {
+        return client.host().activeVersion() >= version && !polling;
+    }
+
+    /**
+     * Calls the waiter with null once the version is active, possibly before this method returns. After the propose timeout
+     * it gets an exception that names the nodes which hold the version back. Waiters are called in order.
+     */
+    public void whenOpen(Outbox.Waiter waiter) {
+        if (client.isClosed()) {
+            waiter.done(client.closedException());
+        } else if (isOpen()) {
+            waiter.done(null);
+        } else if (waiting.size() >= Limits.CLAIMS_PER_SESSION) {
+            waiter.done(new OverloadedException("Not applied: " + waiting.size() + " operations already wait, because "
+                    + client.host().describeInactiveVersion()));
+        } else {
+            waiting.add(new Waiting(
+                    waiter,
+                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout())));
+            if (!polling) {
+                polling = true;
+                poll();
+            }
+        }
+    }
+
+    private void poll() {
+        boolean active = client.host().activeVersion() >= version;
+        long now = client.scheduler().now();
+        while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
+            waiting.removeFirst().waiter().done(active ? null : inactive());
+        }
+        polling = !waiting.isEmpty();
+        if (polling) {
+            client.host().requestVersion();
+            client.scheduler().after(POLL_NANOS, this::poll);
+        }
+    }
+
+    private DeadlinePassedException inactive() {
+        // A node that is not ready may not know the active version, so the release is not the cause.
+        String feature = client.host().notReadyReason() == null
+                ? "this feature of zab " + release + " is unavailable, because "
+                : "";
+        return new DeadlinePassedException(
+                "Not applied: " + feature + client.host().describeInactiveVersion());
+    }
+
+    void failAll(RuntimeException failure) {
+        while (!waiting.isEmpty()) {
+            waiting.removeFirst().waiter().done(failure);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.zab.recipes.internal.process;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.work.WorkState;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the recipes' handles read the replicated state. A node computes the views from its own state, and a client gets
+ * them from its server. Unless a method says otherwise, the caller holds the client's monitor.
+ */
+public interface Views {
+    // ---- What belongs to this process. It is current when a read barrier or a command completes
+
+    /** Returns the zxid of the record that the views are from. */
+    long zxid();
+
+    /** Returns the sessions of this node or client, oldest first. */
+    List<Sessions.Session> ownSessions();
+
+    Sessions.@Nullable Session session(long id);
+
+    boolean isAnnounced(long session, boolean withOrigin);
+
+    boolean hasClaim(ClaimId claim);
+
+    View.OfClaim claim(ClaimId claim);
+
+    /** Returns the claims that the last record changed. */
+    List<ClaimId> changedClaims();
+
+    View.@Nullable OwnedItem item(ClaimId worker, String name);
+
+    List<View.OwnedItem> items(ClaimId worker);
+
+    /** Returns what the last record changed for the owners of items. */
+    List<WorkState.OwnerChange> ownerChanges();
+
+    // ---- Queries. A completion gets an Answer
+
+    /** Reads linearizably. The rules of {@link RecipeHost#readBarrier} apply. */
+    void read(Query query, MountHost.Lane lane, Duration deadline, RecipeHost.Completion completion);
+
+    /** Reads without a barrier. A node completes before it returns. */
+    void fetch(Query query, RecipeHost.Completion completion);
+
+    /**
+     * Returns an answer that no guarantee may depend on. Any thread. If a client's last answer is older than {@code
+     * ageMax}, it asks again, and waits briefly unless the caller holds the monitor. Its first may be {@link Answer#NONE}.
+     */
+    Answer recent(Query query, Duration ageMax);
+
+    /**
+     * Keeps a client's {@link #followed} answer up to date, and calls the listener after each change. The first answer
+     * precedes that of any later query. On a node, the caller follows the records instead.
+     *
+     * @throws io.zab.recipes.LimitExceededException if the client has too many subscriptions
+     */
+    default void follow(Query.Named query, Runnable listener) {}
+
+    default void unfollow(Query.Named query, Runnable listener) {}
+
+    Answer followed(Query.Named query);
+}

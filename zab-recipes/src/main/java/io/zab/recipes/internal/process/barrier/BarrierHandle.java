@@ -1,0 +1,84 @@
+package io.zab.recipes.internal.process.barrier;
+
+import io.zab.recipes.Limits;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Wait;
+import io.zab.recipes.internal.state.barrier.BarrierState;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** One barrier. Any thread. */
+public final class BarrierHandle implements Barrier {
+    private final RecipeClient client;
+    private final BarrierState barriers;
+    private final String name;
+    private final int parties;
+
+    public BarrierHandle(RecipeClient client, BarrierState barriers, String name, int parties) {
+        Checks.require(Checks.first(
+                Checks.name("name", name), Checks.range("the number of parties", parties, 1, Limits.PARTIES)));
+        this.client = client;
+        this.barriers = barriers;
+        this.name = name;
+        this.parties = parties;
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> arrive(Duration wait) {
+        // An arrival always queues; with no wait it times out as soon as it is applied.
+        return new Arrival(Math.max(1, Checks.nanos(wait))).start();
+    }
+
+    private final class Arrival extends Wait<OptionalLong> {
+        private boolean leaving;
+
+        Arrival(long waitNanos) {
+            super(BarrierHandle.this.client, BarrierHandle.this.name, waitNanos);
+        }
+
+        @Override
+        protected byte[] command(ClaimId claim) {
+            return barriers.encode(new BarrierState.Command.Arrive(claim, name, parties));
+        }
+
+        @Override
+        protected void check() {
+            long generation = client.views().claim(claimId()).token();
+            if (generation != 0 && decide()) {
+                client.claims().withdraw(this, Outbox.Waiter.NONE);
+                future.decide(() -> future.complete(OptionalLong.of(generation)));
+            }
+        }
+
+        /** The log decides between the timeout and the trip, so that all parties agree. */
+        @Override
+        protected void onTimeout() {
+            if (claimId().isNone()) {
+                super.onTimeout();
+            } else {
+                leaving = true;
+                client.outbox().send(barriers.encode(new BarrierState.Command.Leave(claimId())), Outbox.Waiter.NONE);
+            }
+        }
+
+        @Override
+        protected void onMissing() {
+            if (leaving) {
+                client.claims().forget(this);
+                onUnavailable();
+            } else {
+                super.onMissing();
+            }
+        }
+
+        @Override
+        protected OptionalLong timedOut() {
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,333 @@
+package io.zab.recipes.internal.process.config;
+
+import io.zab.Codec;
+import io.zab.NotAppliedException;
+import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.Hold;
+import io.zab.recipes.Limits;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Registration;
+import io.zab.recipes.config.Setting;
+import io.zab.recipes.config.Txn;
+import io.zab.recipes.config.TxnResult;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
+import io.zab.recipes.internal.format.command.PlainPut;
+import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.format.config.KeyHistory;
+import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.process.Lease;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.SessionHold;
+import io.zab.recipes.internal.process.SessionTask;
+import io.zab.recipes.internal.state.config.ConfigState;
+import io.zab.recipes.internal.state.config.ConfigViews;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The configuration store of one node. Any thread. */
+public final class ConfigHandle implements ConfigStore {
+    private final RecipeClient client;
+    private final ConfigState store;
+    private final Watches watches;
+    private final Registrations registrations;
+    private final SettingSubscriptions subscriptions;
+    private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
+    /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
+    private int commitsAwaitingSession;
+
+    public ConfigHandle(RecipeClient client, ConfigState store) {
+        this.client = client;
+        this.store = store;
+        this.watches = new Watches(client, store);
+        this.registrations = new Registrations(client, store);
+        this.subscriptions = new SettingSubscriptions(client.views());
+    }
+
+    @Override
+    public CompletableFuture<Optional<Entry>> get(String key) {
+        return read(Checks.name("key", key), new Query.Versions(key, 1), view -> view.get(key));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Entry>> getLocal(String key) {
+        Refusal refusal = Checks.name("key", key);
+        if (refusal != null || client.isClosed()) {
+            return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
+        }
+        if (client.isRemote()) {
+            return client.operation(
+                    completion -> client.runLocked(() -> client.views()
+                            .fetch(
+                                    new Query.Versions(key, 1),
+                                    RecipeClient.onAnswer(completion, answer -> completion.complete(answer, null)))),
+                    answer -> ConfigViews.excerpt((Answer) answer).get(key));
+        }
+        return client.host().isSuspended()
+                ? ZabFuture.failed(RecipeClient.suspendedException())
+                : ZabFuture.completed(localView().get(key));
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> list(String prefix, String afterKey, int max) {
+        Objects.requireNonNull(prefix, "prefix");
+        Objects.requireNonNull(afterKey, "afterKey");
+        return read(
+                Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
+                new Query.Entries(prefix, afterKey, max),
+                view -> view.list(prefix, afterKey, max));
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> history(String key) {
+        return read(Checks.name("key", key), new Query.Versions(key, Limits.KEY_VERSIONS), view -> view.history(key));
+    }
+
+    /** @param query selects what the reader needs. A node reads its whole store instead, without the monitor */
+    <T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        return client.isRemote()
+                ? client.query(query, answer -> reader.apply(ConfigViews.excerpt(answer)))
+                : client.read(store::view, view -> reader.apply((ConfigView) view));
+    }
+
+    @Override
+    public CompletableFuture<Long> put(String key, byte[] value) {
+        Refusal refusal = Checks.first(Checks.name("key", key), Checks.value(value));
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        byte[] record = PlainPut.encode(key, value);
+        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> delete(String key) {
+        return commit(List.of(new Operation.Delete(key)), revision -> (Long) revision != 0);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> compareAndSet(String key, long revision, byte[] value) {
+        return commit(
+                List.of(new Operation.IfRevision(key, revision), new Operation.Put(key, value, false)),
+                Long.class::isInstance);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision) {
+        return client.submit(
+                Checks.name("key", key),
+                store,
+                new ConfigCommand.Rollback(key, toRevision, expectedRevision),
+                Long.class::isInstance);
+    }
+
+    private <T> CompletableFuture<T> commit(List<Operation> operations, Function<Object, T> mapping) {
+        Refusal refusal = ConfigState.check(operations);
+        if (refusal != null
+                || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
+            return client.submit(refusal, store, new ConfigCommand.Commit(0, operations), mapping);
+        }
+        return client.operation(completion -> commitInSession(operations, completion), mapping);
+    }
+
+    private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {
+        LongFunction<byte[]> record = session -> store.encode(new ConfigCommand.Commit(session, operations));
+        Lease lease;
+        synchronized (client) {
+            lease = commitsAwaitingSession > 0 ? null : client.session().usableLease();
+            if (lease == null) {
+                commitsAwaitingSession++;
+                SessionTask.run(
+                        client,
+                        session -> {
+                            boolean proposed = client.tryPropose(record.apply(session), completion);
+                            commitsAwaitingSession -= proposed ? 1 : 0;
+                            return proposed;
+                        },
+                        failure -> {
+                            commitsAwaitingSession--;
+                            completion.complete(null, failure);
+                        });
+                return;
+            }
+        }
+        client.proposeOrWait(record.apply(lease.session()), completion);
+    }
+
+    @Override
+    public Txn txn() {
+        return txn(key -> Objects.requireNonNull(key, "key"));
+    }
+
+    Txn txn(Function<String, String> fullKey) {
+        return new Builder(fullKey);
+    }
+
+    @Override
+    public Watch watch(String prefix, Watcher watcher) {
+        return watches.add(prefix, OptionalLong.empty(), watcher);
+    }
+
+    @Override
+    public Watch watch(String prefix, long afterRevision, Watcher watcher) {
+        Checks.require(Checks.range("afterRevision", afterRevision, 0, Long.MAX_VALUE - 1));
+        return watches.add(prefix, OptionalLong.of(afterRevision), watcher);
+    }
+
+    @Override
+    public Registration register(String key, byte[] value) {
+        Checks.require(Checks.first(Checks.name("key", key), Checks.value(value)));
+        return registrations.add(key, value.clone());
+    }
+
+    @Override
+    public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
+        Checks.require(Checks.name("key", key));
+        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, codec, defaultValue);
+        if (client.isRemote()) {
+            client.runLocked(() -> subscriptions.add(key, setting));
+        }
+        return setting;
+    }
+
+    void reportRejection(String key, long revision, String error) {
+        client.runLocked(() -> client.description().onSettingRejected(key, revision, error));
+    }
+
+    public boolean hasLocalKey(String key) {
+        return localView().get(key).isPresent();
+    }
+
+    boolean isRemote() {
+        return client.isRemote();
+    }
+
+    boolean isReadyClient() {
+        return isRemote() && client.host().notReadyReason() == null;
+    }
+
+    boolean isSuspended() {
+        return client.host().isSuspended();
+    }
+
+    /** Returns whether this is a client that has had a server. */
+    boolean hasConnected() {
+        return isRemote() && client.callLocked(() -> client.views().zxid()) != 0;
+    }
+
+    /** Throws unless a server has answered the subscription of a setting. */
+    @SuppressWarnings("ReferenceEquality") // The answer for an absent key may equal NONE.
+    void requireReceived(String key) {
+        if (followed(key) == Answer.NONE) {
+            throw client.isClosed()
+                    ? client.closedException()
+                    : new NotAppliedException("This client has not received the setting " + Checks.quote(key)
+                            + ", because no server has answered. Try again, and keep settings in fields");
+        }
+    }
+
+    private Answer followed(String key) {
+        return client.callLocked(() -> client.views().followed(new Query.Versions(key, Limits.KEY_VERSIONS)));
+    }
+
+    /** Returns the versions of a setting's key, newest first. */
+    List<Version> versionsOfSetting(String key) {
+        if (client.isRemote()) {
+            Answer answer = followed(key);
+            Checks.require(answer.refusal());
+            List<Version> versions = answer.all(View.KeyVersion.class)
+                    .map(View.KeyVersion::version)
+                    .toList();
+            return versions.isEmpty() ? List.of(Version.ABSENT) : versions;
+        }
+        KeyHistory history = localView().keys().get(key);
+        return history == null ? List.of(Version.ABSENT) : history.versions();
+    }
+
+    private ConfigView localView() {
+        return client.callLocked(store::view);
+    }
+
+    private final class Builder implements Txn {
+        private final List<Operation> operations = new ArrayList<>();
+        private final List<Hold> holds = new ArrayList<>();
+        private final Function<String, String> fullKey;
+
+        Builder(Function<String, String> fullKey) {
+            this.fullKey = fullKey;
+        }
+
+        private Txn add(Operation operation) {
+            operations.add(operation);
+            return this;
+        }
+
+        @Override
+        public Txn ifRevision(String key, long revision) {
+            return add(new Operation.IfRevision(fullKey.apply(key), revision));
+        }
+
+        @Override
+        public Txn ifAbsent(String key) {
+            return ifRevision(key, 0);
+        }
+
+        @Override
+        public Txn ifHeld(Hold hold) {
+            if (!(Objects.requireNonNull(hold, "hold") instanceof SessionHold own) || !own.belongsTo(client)) {
+                throw new IllegalArgumentException(
+                        hold + " belongs to another Coordination. Use the store of the node that holds it");
+            }
+            holds.add(hold);
+            return add(new Operation.IfHeld(own.claim(), own.item(), own.token()));
+        }
+
+        @Override
+        public Txn put(String key, byte[] value) {
+            return add(new Operation.Put(fullKey.apply(key), value.clone(), false));
+        }
+
+        @Override
+        public Txn putEphemeral(String key, byte[] value) {
+            return add(new Operation.Put(fullKey.apply(key), value.clone(), true));
+        }
+
+        @Override
+        public Txn delete(String key) {
+            return add(new Operation.Delete(fullKey.apply(key)));
+        }
+
+        @Override
+        public CompletableFuture<TxnResult> commit() {
+            if (!holds.stream().allMatch(Hold::isValid)) {
+                // Fail locally: the invalid hold's release may still be queued, so the replicated state could show it
+                // as held.
+                return client.operation(completion -> completion.complete(false, null), Builder::result);
+            }
+            return ConfigHandle.this.commit(List.copyOf(operations), Builder::result);
+        }
+
+        private static TxnResult result(Object result) {
+            return result instanceof Long revision ? new TxnResult(true, revision) : new TxnResult(false, 0);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.zab.recipes.internal.process.config;
+
+import io.zab.Codec;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Setting;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.config.Version;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Derives a setting from the key's replicated history, and decodes it again only when the key has changed. It registers
+ * nothing unless it has a listener. Any thread.
+ */
+final class LiveSetting<T> implements Setting<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    /** Shared by a node's settings, so that without a quorum only one of them waits for the deadline. */
+    static final class FirstReads {
+        private volatile boolean failing;
+    }
+
+    /**
+     * The setting at one revision of its key.
+     *
+     * @param version the newest; a repair can change its value and keep its revision
+     * @param error why the value is that of an earlier revision
+     */
+    private record State<T>(
+            Version version, T value, @Nullable Exception error) {}
+
+    private final ConfigHandle store;
+    private final FirstReads firstReads;
+    private final String key;
+    private final Codec<T> codec;
+    private final T defaultValue;
+    private final AtomicLong reportedRevision = new AtomicLong();
+    private volatile State<T> cached;
+    private volatile boolean hasWaited;
+
+    LiveSetting(ConfigHandle store, FirstReads firstReads, String key, Codec<T> codec, T defaultValue) {
+        this.store = store;
+        this.firstReads = firstReads;
+        this.key = key;
+        this.codec = Objects.requireNonNull(codec, "codec");
+        this.defaultValue = Objects.requireNonNull(defaultValue, "defaultValue");
+        this.cached = new State<>(Version.ABSENT, defaultValue, null);
+    }
+
+    @Override
+    public T get() {
+        awaitFirstRead();
+        return current().value();
+    }
+
+    @Override
+    public Optional<Exception> error() {
+        awaitFirstRead();
+        return Optional.ofNullable(current().error());
+    }
+
+    private void awaitFirstRead() {
+        if (hasWaited) {
+            return;
+        }
+        // A node that has been connected has a copy of every key, so a client must not use the default instead.
+        boolean needsAnswer = store.hasConnected();
+        boolean waited = readFirst();
+        if (needsAnswer) {
+            store.requireReceived(key);
+        }
+        if (waited) {
+            hasWaited = true;
+        }
+    }
+
+    /** Returns false if an interrupt has ended the wait. */
+    private boolean readFirst() {
+        CompletableFuture<?> read = store.get(key);
+        if (store.isReadyClient()) {
+            // A client has no copy of the key, so an interrupt or an earlier failure would yield the default.
+            try {
+                read.join();
+            } catch (CompletionException e) {
+                onFirstRead(e.getCause());
+            }
+        } else if (firstReads.failing) {
+            var unused = read.whenComplete((entry, failure) -> onFirstRead(failure));
+        } else {
+            try {
+                read.get();
+            } catch (ExecutionException e) {
+                onFirstRead(e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void onFirstRead(@Nullable Throwable failure) {
+        firstReads.failing = failure != null;
+        if (failure != null) {
+            LOG.warn(
+                    "The setting {} may be stale or have its default until this node has caught up: {}",
+                    Checks.quote(key),
+                    failure.getMessage());
+        }
+    }
+
+    private State<T> current() {
+        State<T> known = cached;
+        List<Version> versions = store.versionsOfSetting(key);
+        Reference.reachabilityFence(this); // See SettingSubscriptions.
+        if (store.isSuspended() || versions.get(0).equals(known.version())) {
+            return known;
+        }
+        // Only a full history can have dropped the last good value.
+        State<T> next = newestGood(versions, versions.size() < Limits.KEY_VERSIONS ? defaultValue : known.value());
+        cached = next;
+        return next;
+    }
+
+    private State<T> newestGood(List<Version> versions, T fallback) {
+        long revision = versions.get(0).revision();
+        Exception error = null;
+        for (Version version : versions) {
+            try {
+                return new State<>(versions.get(0), decode(version.toEntry(key)), error);
+            } catch (IOException | RuntimeException e) {
+                if (error == null) {
+                    error = e;
+                    report(revision, e);
+                }
+            }
+        }
+        return new State<>(versions.get(0), fallback, error);
+    }
+
+    private T decode(Optional<Entry> entry) throws IOException {
+        return entry.isEmpty()
+                ? defaultValue
+                : Objects.requireNonNull(codec.decode(entry.get().value()), "the codec returned null");
+    }
+
+    private void report(long revision, Exception error) {
+        if (reportedRevision.getAndAccumulate(revision, Math::max) < revision) {
+            String reason = Objects.requireNonNullElse(error.getMessage(), error.toString());
+            store.reportRejection(key, revision, reason);
+            LOG.warn(
+                    "The setting {} keeps its last good value, because revision {} cannot be decoded: {}. Write a valid"
+                            + " value, and use TextCodecs for a value that is written as text",
+                    Checks.quote(key),
+                    revision,
+                    Checks.quote(reason));
+        }
+    }
+
+    @Override
+    public Watch onChange(Consumer<? super T> listener) {
+        return store.watch(key, new Listening(Objects.requireNonNull(listener, "listener")));
+    }
+
+    /** Passes on the changes of the key, but not those of longer keys. The watch makes one call at a time. */
+    private final class Listening implements Watcher {
+        private final Consumer<? super T> listener;
+        private @Nullable T delivered;
+        /** A reset reads the node's current state, which may be ahead of the watch. */
+        private long resetRevision;
+
+        Listening(Consumer<? super T> listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void onReset(List<Entry> entries) {
+            hasWaited = true;
+            State<T> state = current();
+            if (store.isRemote()) {
+                // The subscription may be behind the watch, which does not repeat what its reset contains.
+                Optional<Entry> entry =
+                        entries.stream().filter(each -> each.key().equals(key)).findFirst();
+                deliver(decodeOrReport(entry).orElse(state.value()));
+            } else {
+                resetRevision = state.version().revision();
+                deliver(state.value());
+            }
+        }
+
+        @Override
+        public void onChanges(List<Change> changes) {
+            for (Change change : changes) {
+                if (change.key().equals(key) && change.revision() > resetRevision) {
+                    decodeOrReport(change.after()).ifPresent(this::deliver);
+                    // Keeps the last good value for get(), even if more bad ones follow than the history holds.
+                    current();
+                }
+            }
+        }
+
+        private Optional<T> decodeOrReport(Optional<Entry> entry) {
+            try {
+                return Optional.of(decode(entry));
+            } catch (IOException | RuntimeException e) {
+                report(entry.orElseThrow().revision(), e);
+                return Optional.empty();
+            }
+        }
+
+        private void deliver(T value) {
+            if (!Objects.deepEquals(value, delivered)) {
+                delivered = value;
+                listener.accept(value);
+            }
+        }
+    }
+}

@@ -1,0 +1,331 @@
+package io.zab.recipes.internal.process.config;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.format.config.PrefixIndex;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.config.ChangeLog;
+import io.zab.recipes.internal.state.config.ConfigState;
+import io.zab.recipes.internal.state.config.ConfigViews;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The watches of one node. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
+ * falls behind the log's trim point gets a reset.
+ *
+ * <p>A record visits only the cursors whose prefix it changes. An idle cursor reads its revision from {@link #checked}.
+ */
+final class Watches implements StateListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The most revisions that a watcher receives before other callbacks have a turn. */
+    private static final int REVISIONS_PER_TURN = 256;
+
+    private static final long UNCHANGED = -1;
+
+    private final RecipeClient client;
+    private final ConfigState store;
+    private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
+    /** Every cursor has been notified of the changes under its prefix up to this zxid. */
+    private volatile long checked;
+
+    Watches(RecipeClient client, ConfigState store) {
+        this.client = client;
+        this.store = store;
+        client.observe(this);
+    }
+
+    Watch add(String prefix, OptionalLong afterRevision, Watcher watcher) {
+        Cursor cursor = new Cursor(
+                Objects.requireNonNull(prefix, "prefix"), afterRevision, Objects.requireNonNull(watcher, "watcher"));
+        synchronized (client) {
+            client.requireOpen();
+            client.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
+            cursors.add(prefix, cursor);
+            if (client.isRemote() || afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
+                cursor.awaitCurrentState();
+            } else {
+                cursor.begin();
+            }
+        }
+        return cursor;
+    }
+
+    @Override
+    public void afterRecord() {
+        ConfigView.Revision changed = store.lastRevision();
+        if (changed != null) {
+            Set<String> prefixes = new LinkedHashSet<>();
+            collectPrefixes(changed, prefixes);
+            notifyCursors(prefixes);
+        }
+        checked = client.views().zxid();
+    }
+
+    @Override
+    public void afterRestore() {
+        ConfigView view = store.view();
+        if (checked < view.trimmedThrough() || client.host().isSuspended() || client.isRemote()) {
+            cursors.all().forEach(Cursor::onChange);
+        } else {
+            Set<String> prefixes = new LinkedHashSet<>();
+            ChangeLog.View log = view.log();
+            for (ConfigView.Revision row = log.after(checked); row != null; row = log.after(row.zxid())) {
+                collectPrefixes(row, prefixes);
+            }
+            notifyCursors(prefixes);
+        }
+        checked = client.views().zxid();
+    }
+
+    private void collectPrefixes(ConfigView.Revision changed, Set<String> into) {
+        for (ConfigView.KeyChange change : changed.changes()) {
+            cursors.collectPrefixesOf(change.key(), into);
+        }
+    }
+
+    private void notifyCursors(Set<String> prefixes) {
+        prefixes.forEach(prefix -> cursors.get(prefix).forEach(Cursor::onChange));
+    }
+
+    @Override
+    public void onClose(NodeClosedException closed) {
+        cursors.all().forEach(Cursor::close);
+    }
+
+    /** An open cursor waits for its read barrier, has one turn dispatched, or is idle. */
+    private final class Cursor implements Watch {
+        private final String prefix;
+        private final Watcher watcher;
+
+        /** A client's views still have the zxid of the record before the change. */
+        private final Runnable onServerChange = () -> {
+            checked = client.views().zxid();
+            onChange();
+        };
+        /**
+         * Guards the next three fields, so that {@link #close} either precedes a call and prevents it, or follows it
+         * and counts it. No other lock is taken under it.
+         */
+        private final Object position = new Object();
+
+        private long revision;
+        private boolean idle;
+        private boolean closed;
+
+        /** Written by the turns, and under the monitor while none is dispatched. */
+        private boolean needsReset;
+        /**
+         * The prefix did not change between the view of the latest turn and this revision, and did change later; or
+         * {@link #UNCHANGED}. Guarded by the monitor.
+         */
+        private long changedAfter = UNCHANGED;
+
+        /** The watcher may have seen a wrong state, so it gets a reset once the node serves. Guarded by the monitor. */
+        private boolean inDoubt;
+
+        Cursor(String prefix, OptionalLong afterRevision, Watcher watcher) {
+            this.prefix = prefix;
+            this.watcher = watcher;
+            this.revision = afterRevision.orElse(0);
+            this.needsReset = afterRevision.isEmpty();
+        }
+
+        // ---- Under the monitor
+
+        void awaitCurrentState() {
+            if (isClosed()) {
+                return;
+            }
+            client.host()
+                    .readBarrier(MountHost.Lane.PRIORITY, client.settings().proposeTimeout(), (reached, failure) -> {
+                        if (failure == null) {
+                            begin();
+                        } else {
+                            client.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
+                        }
+                    });
+        }
+
+        void begin() {
+            needsReset |= inDoubt;
+            inDoubt = false;
+            long seen = revision();
+            // Waiting for a revision that the cluster has not reached would skip the changes before it.
+            needsReset = needsReset || seen > checked || store.view().mayHaveLost(seen);
+            changedAfter = UNCHANGED;
+            proceed(!needsReset && seen == checked);
+        }
+
+        void onChange() {
+            inDoubt |= client.host().isSuspended();
+            if (changedAfter == UNCHANGED) {
+                changedAfter = checked;
+            }
+            if (stopIdling()) {
+                dispatchTurn();
+            }
+        }
+
+        /** @param caughtUp whether the watcher has received everything in the view of the latest turn */
+        private void proceed(boolean caughtUp) {
+            if (caughtUp && changedAfter == UNCHANGED) {
+                synchronized (position) {
+                    idle = !closed;
+                }
+            } else if (caughtUp ? moveTo(Math.max(changedAfter, revision())) : !isClosed()) {
+                dispatchTurn();
+            }
+        }
+
+        private void dispatchTurn() {
+            if (inDoubt) {
+                awaitCurrentState();
+                return;
+            }
+            changedAfter = UNCHANGED;
+            if (client.isRemote()) {
+                fetchTurn();
+            } else {
+                dispatchTurn(store.view(), true);
+            }
+        }
+
+        private void fetchTurn() {
+            client.views().fetch(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
+                if (!(result instanceof Answer answer)) {
+                    client.scheduler().after(RETRY_NANOS, () -> proceed(false));
+                    return;
+                }
+                // The server has refused the prefix if the answer has no position. The subscription logs that.
+                answer.first(View.WatchPosition.class)
+                        .ifPresentOrElse(
+                                reached -> {
+                                    needsReset = reached.reset();
+                                    dispatchTurn(ConfigViews.excerpt(answer), !reached.more());
+                                },
+                                this::close);
+            });
+        }
+
+        private void dispatchTurn(ConfigView view, boolean isLatest) {
+            client.host().dispatch(() -> {
+                boolean caughtUp = false;
+                try {
+                    caughtUp = deliver(view) && isLatest;
+                } finally {
+                    synchronized (client) {
+                        proceed(caughtUp);
+                    }
+                }
+            });
+        }
+
+        // ---- One turn, without the monitor
+
+        /** Returns whether the watcher has received everything in the view. */
+        private boolean deliver(ConfigView view) {
+            if (isClosed()) {
+                return false;
+            }
+            long seen = revision();
+            if (needsReset || seen < view.trimmedThrough()) {
+                List<Entry> entries = view.list(prefix, "", Integer.MAX_VALUE);
+                needsReset = false;
+                return call(view.revision(), () -> watcher.onReset(entries));
+            }
+            int delivered = 0;
+            ChangeLog.View log = view.log();
+            for (ConfigView.Revision row = log.after(seen); row != null; row = log.after(row.zxid())) {
+                List<Change> changes = row.under(prefix);
+                if (!changes.isEmpty()
+                        && (delivered++ == REVISIONS_PER_TURN || !call(row.zxid(), () -> watcher.onChanges(changes)))) {
+                    return false;
+                }
+            }
+            return moveTo(view.revision());
+        }
+
+        /** Counts the revision as delivered and calls the watcher; does neither, and returns false, after a close. */
+        private boolean call(long at, Runnable callback) {
+            if (!moveTo(at)) {
+                return false;
+            }
+            try {
+                callback.run();
+            } catch (Throwable e) {
+                LOG.warn(
+                        "The watcher of prefix {} threw an exception at revision {}; the watch continues",
+                        Checks.quote(prefix),
+                        at,
+                        e);
+            }
+            return true;
+        }
+
+        // ---- Position; any thread
+
+        /** Returns false, and leaves the revision as it is, if the watch is closed. */
+        private boolean moveTo(long next) {
+            synchronized (position) {
+                if (!closed) {
+                    revision = next;
+                }
+                return !closed;
+            }
+        }
+
+        /** Stops following {@link #checked}, and returns whether the cursor was idle. */
+        private boolean stopIdling() {
+            synchronized (position) {
+                boolean wasIdle = idle;
+                revision = revision();
+                idle = false;
+                return wasIdle;
+            }
+        }
+
+        private boolean isClosed() {
+            synchronized (position) {
+                return closed;
+            }
+        }
+
+        @Override
+        public long revision() {
+            synchronized (position) {
+                return idle ? checked : revision;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (position) {
+                stopIdling();
+                closed = true;
+            }
+            synchronized (client) {
+                cursors.remove(prefix, this);
+                client.views().unfollow(new Query.Prefix(prefix), onServerChange);
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.zab.recipes.internal.process.job;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.JobCommand.Action;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.internal.state.job.JobViews;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobStatus;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and controls one job by its name. Any thread. */
+public class ControlHandle implements JobControl {
+    final Jobs jobs;
+    final RecipeClient client;
+    final Namespace namespace;
+    /** The full name. */
+    final String name;
+
+    public ControlHandle(Jobs jobs, Namespace namespace, String name) {
+        Checks.require(Checks.name("name", name));
+        this.jobs = jobs;
+        this.client = jobs.client;
+        this.namespace = namespace;
+        this.name = name;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The action completes with such an optional.
+    public CompletableFuture<Optional<JobStatus>> status() {
+        return afterRead(
+                (status, completion) -> completion.complete(status, null), status -> (Optional<JobStatus>) status);
+    }
+
+    @Override
+    public Optional<JobStatus> localStatus() {
+        return statusIn(client.views().recent(new Query.JobInfo(name), Duration.ZERO));
+    }
+
+    private Optional<JobStatus> statusIn(Answer answer) {
+        return answer.first(View.JobInfo.class).map(info -> JobViews.status(info, namespace));
+    }
+
+    @Override
+    public CompletableFuture<Void> trigger() {
+        return control(Action.TRIGGER, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> pause() {
+        return control(Action.PAUSE, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> resume() {
+        return control(Action.RESUME, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> remove() {
+        return control(Action.REMOVE, true);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> forceRelease(long token) {
+        byte[] record = jobs.state.encode(new JobCommand.Revoke(name, token));
+        return afterRead(
+                (status, completion) -> {
+                    if (status.isEmpty()) {
+                        completion.complete(JobState.unknown(name), null);
+                    } else if (status.get()
+                            .currentRun()
+                            .filter(run -> run.token() == token)
+                            .isEmpty()) {
+                        completion.complete(false, null);
+                    } else {
+                        propose(record, (result, failure) -> {
+                            if (Boolean.TRUE.equals(result)) {
+                                jobs.releases.await(JobState.named(name), new Query.RunExpiry(name, token), completion);
+                            } else {
+                                completion.complete(result, failure);
+                            }
+                        });
+                    }
+                },
+                Boolean.class::cast);
+    }
+
+    /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
+    final CompletableFuture<Void> control(Action action, boolean mustExist) {
+        return afterRead(
+                (status, completion) -> {
+                    if (mustExist && status.isEmpty()) {
+                        completion.complete(JobState.unknown(name), null);
+                    } else {
+                        // The job may be removed before the record is applied.
+                        boolean guarded = mustExist
+                                && action == Action.PAUSE
+                                && (client.isRemote() || client.state().has(Feature.PAUSE_EXISTING));
+                        JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
+                        propose(jobs.state.encode(command), completion);
+                    }
+                },
+                RecipeClient::noResult);
+    }
+
+    private void propose(byte[] record, RecipeHost.Completion completion) {
+        client.gate(Feature.JOBS).whenOpen(failure -> {
+            if (failure == null) {
+                client.host()
+                        .propose(
+                                record, MountHost.Lane.DIRECT, client.settings().proposeTimeout(), completion);
+            } else {
+                completion.complete(null, failure);
+            }
+        });
+    }
+
+    /** Returns null for a handle that only names the job, which may always use it. */
+    @Nullable
+    Query ownerQuery() {
+        return null;
+    }
+
+    private interface StatusAction {
+        void accept(Optional<JobStatus> status, RecipeHost.Completion completion);
+    }
+
+    private void actIfOwner(StatusAction action, RecipeHost.Completion completion) {
+        Runnable act =
+                () -> fetch(new Query.JobInfo(name), completion, job -> action.accept(statusIn(job), completion));
+        Query owner = ownerQuery();
+        if (owner == null) {
+            act.run();
+        } else {
+            fetch(
+                    owner,
+                    completion,
+                    answer -> answer.first(View.ForeignOwner.class)
+                            .ifPresentOrElse(other -> completion.complete(other.refusal(), null), act));
+        }
+    }
+
+    private void fetch(Query query, RecipeHost.Completion completion, Consumer<Answer> then) {
+        client.views().fetch(query, RecipeClient.onAnswer(completion, then));
+    }
+
+    /** Runs the action under the monitor, once the state is current. */
+    private <T> CompletableFuture<T> afterRead(StatusAction action, Function<Object, T> mapping) {
+        return client.operation(
+                completion -> {
+                    long until = client.scheduler().now()
+                            + Checks.nanos(client.settings().proposeTimeout());
+                    client.host()
+                            .readBarrier(
+                                    MountHost.Lane.DIRECT_WAITING,
+                                    client.settings().proposeTimeout(),
+                                    (reached, failure) -> {
+                                        if (failure == null) {
+                                            jobs.afterJoins(name, until, () -> actIfOwner(action, completion));
+                                        } else {
+                                            completion.complete(null, failure);
+                                        }
+                                    });
+                },
+                mapping);
+    }
+}

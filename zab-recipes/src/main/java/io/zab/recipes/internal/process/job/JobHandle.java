@@ -1,0 +1,72 @@
+package io.zab.recipes.internal.process.job;
+
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.StartedOccurrences;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.process.Scope;
+import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
+import io.zab.recipes.job.JobTask;
+import io.zab.recipes.job.Schedule;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One job with its schedule. Any thread. */
+public final class JobHandle extends ControlHandle implements Job {
+    private final Scope scope;
+    private final String description;
+    private final JobOptions options;
+    private final Occurrences occurrences;
+
+    public JobHandle(Jobs jobs, Scope scope, Namespace namespace, String name, Schedule schedule, JobOptions options) {
+        super(jobs, namespace, name);
+        this.scope = scope;
+        this.description = Objects.requireNonNull(
+                Objects.requireNonNull(schedule, "schedule").description(), "the schedule's description");
+        Checks.require(Checks.name("description of the schedule of " + JobState.named(name), description));
+        this.options = Objects.requireNonNull(options, "options");
+        this.occurrences = new Occurrences(schedule, description, options);
+    }
+
+    @Override
+    @Nullable
+    Query ownerQuery() {
+        return jobs.ownerQuery(name, description);
+    }
+
+    @Override
+    public CompletableFuture<Void> pause() {
+        return control(JobCommand.Action.PAUSE, false);
+    }
+
+    @Override
+    public JobRunner run(JobTask task) {
+        Objects.requireNonNull(task, "task");
+        TaskThreads threads = new TaskThreads(
+                "zab-recipes-" + client.settings().self() + "-" + JobState.named(name),
+                namespace.local(name),
+                task,
+                options.threadFactory().orElse(Thread::new),
+                client.host()::dispatchInternal);
+        return launchWith(threads);
+    }
+
+    /** Like {@link #run}, without threads. */
+    public RunnerClient launchWith(TaskStarter starter) {
+        try {
+            occurrences.after(client.host().wallMillis(), StartedOccurrences.NONE);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "The schedule " + Checks.quote(description) + " of " + JobState.named(name) + " is invalid: " + e,
+                    e);
+        }
+        RunnerClient runner = new RunnerClient(jobs, scope, name, description, occurrences, options, starter);
+        client.runLocked(() -> jobs.add(runner));
+        return runner;
+    }
+}

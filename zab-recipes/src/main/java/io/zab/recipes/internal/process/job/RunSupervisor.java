@@ -1,0 +1,238 @@
+package io.zab.recipes.internal.process.job;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.FailureText;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.Lease;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.process.SessionHold;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.internal.state.job.UnlaunchedRuns;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobStatus.Outcome;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the runs that one runner wins. It revokes a run at its maximum run time or after a forced release, and
+ * abandons a task that then ignores its interrupt. Unless a method says otherwise, it runs under the client's monitor.
+ */
+final class RunSupervisor {
+    /** How long an interrupted task has to return. */
+    static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    interface EndListener {
+        /**
+         * Called once per run, when its task has returned or was abandoned.
+         *
+         * @param outcome null if the run is to be given back
+         * @param failure empty if the task threw nothing
+         */
+        void onRunEnd(ActiveRun run, @Nullable Outcome outcome, String failure);
+    }
+
+    private final RecipeClient client;
+    private final JobState state;
+    private final String name;
+    private final JobOptions options;
+    private final TaskStarter starter;
+    private final EndListener listener;
+    private final Runnable onAbandonedTaskEnd;
+    private @Nullable ActiveRun active;
+    /** Revokes the active run at its deadline, and then ends the wait for its task. */
+    private Scheduler.@Nullable Alarm alarm;
+
+    private ClaimId starting = ClaimId.NONE;
+    private JobRow.Run watched = JobRow.Run.NONE;
+    private long deadline;
+    private boolean revoked;
+    private long lastToken;
+    private int abandonedTasks;
+
+    RunSupervisor(
+            Jobs jobs,
+            String name,
+            JobOptions options,
+            TaskStarter starter,
+            EndListener listener,
+            Runnable onAbandonedTaskEnd) {
+        this.client = jobs.client;
+        this.state = jobs.state;
+        this.name = name;
+        this.options = options;
+        this.starter = starter;
+        this.listener = listener;
+        this.onAbandonedTaskEnd = onAbandonedTaskEnd;
+    }
+
+    boolean isIdle() {
+        return active == null;
+    }
+
+    /** Returns the number of tasks that are still executing although their runs have ended. */
+    int abandonedTasks() {
+        return abandonedTasks;
+    }
+
+    /** Any thread. */
+    boolean isCallersTask() {
+        return starter.isCallersTask();
+    }
+
+    /** Begins the job's current run if this runner has just won it, and revokes a run that was released by force. */
+    void follow(View.Runner view, Lease lease) {
+        JobRow job = view.job();
+        ClaimId runner = view.claim();
+        if (watched.exists() && watched.equals(job.past().run()) && job.past().endedAt() == JobRow.NEVER) {
+            LOG.warn(
+                    "The run of {} with token {} is recorded as interrupted: peer {} stopped or was cut off",
+                    JobState.named(name),
+                    watched.token(),
+                    Sessions.label(watched.peer()));
+        }
+        JobRow.Run current = job.current();
+        watched = current;
+        if (current.runner().equals(runner) && current.token() != lastToken) {
+            begin(current, lease, view.revoked());
+        }
+        // A snapshot may have skipped from before the revocation to after the run's end.
+        if (active != null && (active.token() != current.token() || view.revoked())) {
+            revokeRun(active, "it was released by force");
+        }
+    }
+
+    /** Notes a proposed start whose result is open, or with {@link ClaimId#NONE} that this node has applied it. */
+    void setStarting(ClaimId runner) {
+        starting = runner;
+    }
+
+    /** The runner no longer follows its claim. Its last start may still win, or have won unseen. */
+    void onClaimEnd(String because) {
+        if (!starting.isNone() && canGiveBack()) {
+            giveBack(starting, lastToken + 1, Long.MAX_VALUE, Outbox.Waiter.NONE);
+        }
+        starting = ClaimId.NONE;
+        if (active != null) {
+            active.hold().lose();
+            interrupt(because);
+        }
+    }
+
+    private boolean canGiveBack() {
+        return client.isActive(Feature.UNLAUNCHED_RUNS);
+    }
+
+    void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {
+        byte[] record = state.extension().encode(new UnlaunchedRuns.Command.GiveBack(name, runner, fromToken, toToken));
+        if (client.isClosed()) {
+            // The outbox has stopped, but a closing node still accepts proposals.
+            client.host()
+                    .propose(record, MountHost.Lane.PRIORITY, client.settings().lease(), (result, failure) -> {});
+            waiter.done(null);
+        } else {
+            client.outbox().send(record, waiter);
+        }
+    }
+
+    /** Interrupts the active run's task, without invalidating the run. */
+    void interrupt(String because) {
+        if (active != null) {
+            LOG.warn("Interrupting {} with token {}: {}", active, active.token(), because);
+            starter.interrupt();
+        }
+    }
+
+    private void begin(JobRow.Run row, Lease lease, boolean revokedAlready) {
+        lastToken = row.token();
+        SessionHold hold = new SessionHold(client, lease, row.runner(), 0, row.token(), waiter -> waiter.done(null));
+        ActiveRun run = new ActiveRun(name, row, lease, hold);
+        active = run;
+        revoked = false;
+        deadline = Long.MAX_VALUE;
+        options.maxRunTime().ifPresent(limit -> {
+            deadline = client.scheduler().now() + limit.toNanos();
+            hold.expireAt(deadline);
+            alarm = client.scheduler()
+                    .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
+        });
+        if (revokedAlready) {
+            hold.lose();
+        }
+        client.beginManagedTask();
+        starter.launch(run, thrown -> {
+            try {
+                onTaskEnd(run, thrown);
+            } catch (OutOfMemoryError e) {
+                client.host().fail(e); // Otherwise the run might never end.
+            }
+        });
+    }
+
+    /** Invalidates the active run, and ends it when its task returns or a second later. */
+    private void revokeRun(ActiveRun run, String because) {
+        if (revoked) {
+            return;
+        }
+        revoked = true;
+        run.hold().lose();
+        cancelAlarm();
+        alarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
+            LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
+            abandonedTasks++;
+            end(run, "", true);
+        });
+        interrupt(because);
+    }
+
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel();
+            alarm = null;
+        }
+    }
+
+    /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
+    private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
+        String failure = thrown == null ? "" : FailureText.of(thrown);
+        boolean launched = !(thrown instanceof TaskStarter.NotLaunchedException);
+        try {
+            if (thrown != null && !launched) {
+                LOG.warn("This node did not launch {}: {}", run, thrown.getMessage());
+            } else if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
+                LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
+            }
+        } finally {
+            client.runLocked(() -> {
+                if (run.equals(active)) {
+                    end(run, failure, launched);
+                } else {
+                    abandonedTasks--;
+                    onAbandonedTaskEnd.run();
+                }
+            });
+        }
+    }
+
+    private void end(ActiveRun run, String failure, boolean launched) {
+        active = null;
+        cancelAlarm();
+        client.endManagedTask();
+        Outcome outcome = failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+        if (revoked || client.scheduler().now() >= deadline) {
+            run.hold().lose();
+            outcome = Outcome.INTERRUPTED;
+        }
+        listener.onRunEnd(run, launched || !canGiveBack() ? outcome : null, failure);
+    }
+}

@@ -1,0 +1,539 @@
+package io.zab.recipes.internal.process.job;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.FailureText;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.JobCommand.Cause;
+import io.zab.recipes.internal.process.Claim;
+import io.zab.recipes.internal.process.Drains;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.process.Scope;
+import io.zab.recipes.internal.process.SharedResult;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.internal.state.job.UnlaunchedRuns;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
+import io.zab.recipes.job.JobStatus.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One runner of a job. It takes one step at a time, and {@link #advance} chooses the next from the replicated state. It
+ * also learns from that state that it has won a run, so a lost result cannot hide one. Unless a method says otherwise,
+ * it runs under the client's monitor.
+ */
+public final class RunnerClient extends Claim implements JobRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Each runner waits this much longer than the one before it, so that usually only one proposes a start. */
+    private static final long STAGGER_MILLIS = 50;
+
+    private static final int STAGGER_PLACES_MAX = 4;
+    /** Bounds the threads that tasks which never return can use up. */
+    private static final int ABANDONED_MAX = 8;
+
+    private static final long SLEEP_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    /** The runner's standing in the cluster. It may join or lose its session in any {@link Mode}. */
+    private enum Membership {
+        /** It has not joined yet, or must join again because it lost its session or was replaced. */
+        ABSENT,
+        /** Its claim is in the replicated state, so it can win runs. */
+        JOINED,
+        /** It has withdrawn its claim after a stop, and never joins again. */
+        LEFT
+    }
+
+    /** How far a stop has come. It only moves forward. */
+    private enum Mode {
+        /** The runner competes for runs. */
+        SERVING,
+        /** It proposes no further start, and leaves when its run has ended and the outcome is recorded. */
+        STOPPING,
+        /** The stop timeout has passed, so a run that ends now is recorded as interrupted. */
+        OVERDUE
+    }
+
+    /** The operation in flight, which must end before the next one begins. */
+    private enum Step {
+        NONE,
+        AWAITING_VERSION,
+        JOINING,
+        CONSULTING_SCHEDULE,
+        PROPOSING
+    }
+
+    final String name;
+    final String schedule;
+    final Class<?> taskClass;
+    final JobOptions options;
+
+    private final Jobs jobs;
+    private final Scope scope;
+    private final Occurrences occurrences;
+    private final RunSupervisor supervisor;
+    private final SharedResult<Void> stopped;
+    private final long initialDelayEnd;
+    private Membership membership = Membership.ABSENT;
+    private Mode mode = Mode.SERVING;
+    private Step step = Step.NONE;
+    private Scheduler.@Nullable Alarm alarm;
+    private Scheduler.@Nullable Alarm stopAlarm;
+    private long notBefore;
+    private long replanNotBefore;
+    /** The job's revision whose next occurrence this runner has confirmed. */
+    private long confirmed = -1;
+    /** The time of that confirmation. If the clocks are set back before it, an earlier occurrence may be next. */
+    private long confirmedAt;
+    /** The number of outcomes that have been sent but not recorded. */
+    private int finishing;
+
+    RunnerClient(
+            Jobs jobs,
+            Scope scope,
+            String name,
+            String schedule,
+            Occurrences occurrences,
+            JobOptions options,
+            TaskStarter starter) {
+        super(jobs.client);
+        this.jobs = jobs;
+        this.scope = scope;
+        this.name = name;
+        this.schedule = schedule;
+        this.occurrences = occurrences;
+        this.options = options;
+        this.supervisor = new RunSupervisor(jobs, name, options, starter, this::onRunEnd, this::advance);
+        this.stopped = new SharedResult<>(client);
+        this.taskClass = starter.taskClass();
+        this.initialDelayEnd = client.scheduler().now() + options.initialDelay().toNanos();
+    }
+
+    boolean isServing() {
+        return mode == Mode.SERVING;
+    }
+
+    /** Returns whether the cluster is about to learn of this runner. */
+    boolean isJoining() {
+        return membership == Membership.ABSENT && mode == Mode.SERVING && !isReplaced();
+    }
+
+    private boolean isReplaced() {
+        return jobs.successorsOf(this).findAny().isPresent();
+    }
+
+    /** Returns the conflict with the job's owner that keeps this runner out, or null. */
+    @Nullable
+    Refusal conflict() {
+        return !isServing()
+                ? null
+                : jobs.foreignOwner(this).map(View.ForeignOwner::refusal).orElse(null);
+    }
+
+    /** Takes the next step, if one is due. It may be called at any time. */
+    void advance() {
+        if (alarm != null) {
+            alarm.cancel();
+            alarm = null;
+        }
+        if (mode != Mode.SERVING) {
+            leaveIfIdle();
+        } else if (step == Step.NONE && supervisor.isIdle()) {
+            long wait = notBefore - client.scheduler().now();
+            if (wait > 0) {
+                alarm = client.scheduler().after(wait, this::advance);
+            } else if (isReplaced()) {
+                standBy();
+            } else if (membership != Membership.JOINED) {
+                join();
+            } else {
+                followAgenda();
+            }
+        }
+        if (step == Step.NONE && supervisor.isIdle()) {
+            jobs.slots.release(this);
+        }
+    }
+
+    /** Gives up the claim once a successor has one, because it could keep this runner's schedule in force. */
+    private void standBy() {
+        if (membership == Membership.JOINED
+                && finishing == 0
+                && jobs.successorsOf(this).anyMatch(newer -> newer.membership == Membership.JOINED)) {
+            membership = Membership.ABSENT;
+            supervisor.onClaimEnd("its runner was replaced");
+            client.claims().withdraw(this, Outbox.Waiter.NONE);
+        }
+        alarm = client.scheduler()
+                .after(membership == Membership.JOINED ? RETRY_NANOS : SLOW_RETRY_NANOS, this::advance);
+    }
+
+    private void endStep(long pauseNanos) {
+        step = Step.NONE;
+        notBefore = client.scheduler().now() + pauseNanos;
+        jobs.slots.releaseIf(supervisor.isIdle(), this);
+        advance();
+    }
+
+    // ---- Joining
+
+    private void join() {
+        if (!jobs.slots.acquire(this)) {
+            return;
+        }
+        step = Step.AWAITING_VERSION;
+        jobs.whenJoinable(this, failure -> {
+            stopIfNodeClosed();
+            if (mode != Mode.SERVING) {
+                endStep(0);
+            } else if (failure != null) {
+                jobs.warnOfDelay(this, failure);
+                endStep(SLOW_RETRY_NANOS);
+            } else {
+                step = Step.JOINING;
+                client.claims().add(this);
+            }
+        });
+    }
+
+    @Override
+    protected byte[] command(ClaimId claim) {
+        return jobs.state.encode(new JobCommand.Join(claim, name, schedule));
+    }
+
+    @Override
+    protected void refresh() {
+        if (membership != Membership.JOINED) {
+            membership = Membership.JOINED;
+            jobs.onJoined(this);
+        }
+        jobs.clock.start();
+        supervisor.follow((View.Runner) client.views().claim(claimId()), lease());
+        if (step == Step.JOINING) {
+            endStep(0);
+        } else {
+            advance();
+        }
+    }
+
+    @Override
+    protected void onMissing() {
+        client.claims().forget(this);
+        fail(new SessionLostException("The cluster has ended this node's session"));
+    }
+
+    @Override
+    protected void fail(Throwable failure) {
+        if (membership == Membership.JOINED) {
+            membership = Membership.ABSENT;
+        }
+        stopIfNodeClosed();
+        supervisor.onClaimEnd(client.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
+        if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
+            jobs.warnOfDelay(this, failure);
+        }
+        if (step == Step.JOINING) {
+            endStep(SLOW_RETRY_NANOS);
+        } else {
+            // The other claims of the session have yet to fail.
+            notBefore = client.scheduler().now() + RETRY_NANOS;
+            advance();
+        }
+    }
+
+    private boolean isUnchanged(JobRow job) {
+        return client.views().claim(claimId()) instanceof View.Runner view
+                && view.job().revision() == job.revision();
+    }
+
+    // ---- Starting runs
+
+    private void followAgenda() {
+        if (!(client.views().claim(claimId()) instanceof View.Runner view)) {
+            return; // The claim is about to fail.
+        }
+        JobRow job = view.job();
+        Sessions.Session session = client.views().session(claimId().session());
+        if (job.current().exists()
+                || !jobs.clock.isKnown()
+                || session == null
+                || session.isSuspected()
+                || !schedule.equals(view.scheduleInForce())) {
+            return;
+        }
+        int abandoned = supervisor.abandonedTasks();
+        if (abandoned >= ABANDONED_MAX) {
+            jobs.warnOfDelay(
+                    name, abandoned + " of its tasks ignore their interrupts. Restart this process to end them");
+            return;
+        }
+        JobRow.Agenda agenda = job.agenda();
+        long now = jobs.clock.now();
+        long initialWait = initialDelayEnd - client.scheduler().now();
+        JobRow.Run last = job.past().run();
+        JobRow.Run givenBack = view.givenBack().orElse(null);
+        if (initialWait > 0 && !agenda.triggered()) {
+            alarm = client.scheduler().after(initialWait, this::advance);
+        } else if (!agenda.paused()
+                && job.past().outcome() == Outcome.INTERRUPTED
+                && last.attempt() <= options.retriesAfterCrash()
+                && (givenBack == null || !givenBack.hasSameOccurrence(last))
+                && !occurrences.isTooLate(last.occurrence(), now)) {
+            startExtraRun(job, Cause.RETRY, now);
+        } else if (givenBack != null) {
+            consultSchedule(job, () -> occurrences.skips(givenBack, now), skip -> reclaim(job, givenBack, now, skip));
+        } else if (agenda.triggered()) {
+            startExtraRun(job, Cause.TRIGGER, now);
+        } else if (!agenda.paused()) {
+            long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, view.place());
+            long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
+            if (wait > 0 && confirmed == job.revision() && confirmedAt <= now && schedule.equals(agenda.schedule())) {
+                alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
+            } else {
+                consultSchedule(job, () -> occurrences.decide(job, now), decision -> onDecision(job, now, decision));
+            }
+        }
+    }
+
+    private void reclaim(JobRow job, JobRow.Run run, long now, boolean skip) {
+        UnlaunchedRuns.Command reclaim =
+                new UnlaunchedRuns.Command.Reclaim(claimId(), job.revision(), run.token(), now, skip);
+        propose(jobs.state.extension().encode(reclaim), job);
+    }
+
+    private void startExtraRun(JobRow job, Cause cause, long now) {
+        if (jobs.slots.acquire(this)) {
+            propose(new JobCommand.Start(claimId(), job.revision(), cause, now, 0, 0), job);
+        }
+    }
+
+    /** Decides without the monitor, and acts on the decision unless the job or this runner has changed meanwhile. */
+    private <D> void consultSchedule(JobRow job, Supplier<D> decide, Consumer<D> act) {
+        if (!jobs.slots.acquire(this)) {
+            return;
+        }
+        step = Step.CONSULTING_SCHEDULE;
+        client.host().dispatch(() -> {
+            D decision;
+            try {
+                decision = decide.get();
+            } catch (Throwable t) {
+                String problem = "its schedule failed with " + FailureText.of(t);
+                client.runLocked(() -> {
+                    jobs.warnOfDelay(name, problem);
+                    endStep(SLOW_RETRY_NANOS);
+                });
+                return;
+            }
+            client.runLocked(() -> {
+                if (mode != Mode.SERVING || membership != Membership.JOINED || !isUnchanged(job)) {
+                    endStep(0);
+                } else {
+                    act.accept(decision);
+                }
+            });
+        });
+    }
+
+    private void onDecision(JobRow job, long decidedAt, Occurrences.Decision decision) {
+        JobRow.Agenda agenda = job.agenda();
+        boolean planned = schedule.equals(agenda.schedule());
+        long steady = client.scheduler().now();
+        if (decision.start() != JobRow.NEVER) {
+            long now = Math.max(decidedAt, jobs.clock.now());
+            if (occurrences.isTooLate(decision.start(), now)) {
+                endStep(0);
+                return;
+            }
+            propose(
+                    new JobCommand.Start(
+                            claimId(), job.revision(), Cause.SCHEDULE, now, decision.start(), decision.next()),
+                    job);
+        } else if (planned && decision.next() == agenda.next()) {
+            confirmed = job.revision();
+            confirmedAt = decidedAt;
+            endStep(0);
+        } else if (planned
+                && agenda.next() != JobRow.NEVER
+                && decision.next() < agenda.next()
+                && steady < replanNotBefore) {
+            // Two nodes with different times would otherwise correct each other without a pause.
+            jobs.clock.remeasureSoon();
+            endStep(replanNotBefore - steady);
+        } else {
+            replanNotBefore = steady + SLOW_RETRY_NANOS;
+            propose(new JobCommand.Plan(claimId(), job.revision(), decision.next()), job);
+        }
+    }
+
+    private void propose(JobCommand command, JobRow basis) {
+        propose(jobs.state.encode(command), basis);
+    }
+
+    private void propose(byte[] record, JobRow basis) {
+        step = Step.PROPOSING;
+        supervisor.setStarting(claimId());
+        client.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {
+            if (failure == null) {
+                supervisor.setStarting(ClaimId.NONE);
+            }
+            endStep(membership == Membership.JOINED && !isUnchanged(basis) ? 0 : RETRY_NANOS);
+        });
+    }
+
+    // ---- Recording outcomes
+
+    private void onRunEnd(ActiveRun run, @Nullable Outcome ofTask, String failure) {
+        if (ofTask == null) {
+            run.hold().lose();
+            notBefore = client.scheduler().now() + SLOW_RETRY_NANOS;
+            supervisor.giveBack(run.row().runner(), run.token(), run.token(), awaitRecording());
+        } else if (membership == Membership.JOINED && run.lease().isValid()) {
+            run.hold().invalidate();
+            Outcome outcome = mode == Mode.OVERDUE ? Outcome.INTERRUPTED : ofTask;
+            JobCommand finish = new JobCommand.Finish(
+                    claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
+            client.outbox().send(jobs.state.encode(finish), awaitRecording());
+        } else {
+            run.hold().lose();
+            // The run is invalid, so the next run need not wait for the old session to expire.
+            client.claims().withdraw(run.row().runner(), Outbox.Waiter.NONE);
+        }
+        jobs.slots.releaseIf(step == Step.NONE, this);
+        advance();
+    }
+
+    private Outbox.Waiter awaitRecording() {
+        finishing++;
+        return notRecorded -> {
+            finishing--;
+            advance();
+        };
+    }
+
+    // ---- Stopping
+
+    /** Any thread. */
+    @Override
+    public CompletableFuture<Void> stop() {
+        client.runLocked(this::beginStop);
+        return stopped.subscribe();
+    }
+
+    /** Any thread, without the monitor. */
+    @Override
+    public void close() {
+        CompletableFuture<Void> done = stop();
+        if (supervisor.isCallersTask()) {
+            return;
+        }
+        try {
+            done.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Stopping a runner cannot fail", e);
+        }
+    }
+
+    private void stopIfNodeClosed() {
+        if (mode == Mode.SERVING && client.isClosed()) {
+            mode = Mode.STOPPING;
+        }
+    }
+
+    private void beginStop() {
+        if (mode == Mode.SERVING || (stopAlarm == null && !client.isClosed())) {
+            stopWithin(options.stopTimeout());
+        }
+    }
+
+    /** Starts no further run. The future completes at the stop timeout at the latest, but the run is not interrupted. */
+    public CompletableFuture<Void> drain() {
+        if (mode == Mode.SERVING) {
+            mode = Mode.STOPPING;
+            advance();
+        }
+        return Drains.within(options.stopTimeout(), stopped.subscribe());
+    }
+
+    /** Begins to stop, or replaces the timeout of a stop that has begun. */
+    public void stopWithin(Duration timeout) {
+        if (mode == Mode.OVERDUE) {
+            return;
+        }
+        mode = Mode.STOPPING;
+        jobs.checkDeferredSoon(name);
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        stopAlarm = client.scheduler().after(timeout.toNanos(), () -> {
+            mode = Mode.OVERDUE;
+            stopAlarm = client.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
+            supervisor.interrupt("it did not finish within the stop timeout of " + timeout);
+            advance();
+        });
+        advance();
+    }
+
+    public void stopWithDefault(Duration timeout) {
+        if (options.hasStopTimeout()) {
+            beginStop();
+        } else {
+            stopWithin(timeout);
+        }
+    }
+
+    private void giveUpWaiting() {
+        if (!supervisor.isIdle()) {
+            LOG.warn(
+                    "The task of {} ignores its interrupt. No other run starts until it returns or its run is released",
+                    JobState.named(name));
+        }
+        stopped.complete(null);
+    }
+
+    /** No alarm fires after the node has closed, so nothing would end a wait for the task. */
+    void onNodeClosed() {
+        beginStop();
+        stopped.complete(null);
+    }
+
+    private void leaveIfIdle() {
+        // A start that is in flight may win, and leaving now would lose that occurrence.
+        boolean mayStart = step == Step.PROPOSING && membership == Membership.JOINED && mode != Mode.OVERDUE;
+        if (membership == Membership.LEFT || !supervisor.isIdle() || finishing > 0 || mayStart) {
+            return;
+        }
+        membership = Membership.LEFT;
+        supervisor.onClaimEnd("its runner has stopped");
+        jobs.remove(this);
+        client.claims().withdraw(this, failure -> {
+            if (stopAlarm != null) {
+                stopAlarm.cancel();
+            }
+            stopped.complete(null);
+        });
+    }
+
+    public Scope scope() {
+        return scope;
+    }
+}

@@ -1,0 +1,77 @@
+package io.zab.recipes.internal.process.lock;
+
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.ReleaseWaits;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.lock.LockExtension;
+import io.zab.recipes.internal.state.lock.LockState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** One node's side of forced releases: those that it has asked for, and those that end its own holds. */
+final class ForcedReleases implements StateListener {
+
+    private final RecipeClient client;
+    private final LockState locks;
+    private final Map<ClaimId, Runnable> ownHolds = new LinkedHashMap<>();
+    private final ReleaseWaits waits;
+
+    ForcedReleases(RecipeClient client, LockState locks) {
+        this.client = client;
+        this.locks = locks;
+        this.waits = new ReleaseWaits(client, "hold");
+        client.observe(this);
+    }
+
+    // ---- The holder's node
+
+    /** Runs the action once if the hold is revoked: under the monitor, and before any later renewal can complete. */
+    void track(ClaimId claim, Runnable onRevoked) {
+        ownHolds.put(claim, onRevoked);
+        check(claim);
+    }
+
+    void untrack(ClaimId claim) {
+        ownHolds.remove(claim);
+    }
+
+    @Override
+    public void afterRecord() {
+        client.views().changedClaims().forEach(this::check);
+    }
+
+    @Override
+    public void afterRestore() {
+        List.copyOf(ownHolds.keySet()).forEach(this::check);
+    }
+
+    private void check(ClaimId claim) {
+        Runnable onRevoked = ownHolds.get(claim);
+        if (onRevoked != null && client.views().claim(claim) instanceof View.Grant grant && grant.revoked()) {
+            ownHolds.remove(claim);
+            onRevoked.run();
+        }
+    }
+
+    // ---- The caller's node
+
+    /** The caller must not hold the monitor. */
+    CompletableFuture<Boolean> release(Kind kind, String name, long token) {
+        byte[] record = locks.extension().encode(new LockExtension.Command.Revoke(kind, name, token));
+        return client.operation(
+                completion -> client.proposeWithPriority(record, (result, failure) -> {
+                    if (Boolean.TRUE.equals(result)) {
+                        waits.await(kind.named(name), new Query.HoldExpiry(name, token), completion);
+                    } else {
+                        completion.complete(result, failure);
+                    }
+                }),
+                Boolean.class::cast);
+    }
+}

@@ -1,0 +1,175 @@
+package io.zab.recipes.internal.process.lock;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.election.LeaderInfo;
+import io.zab.recipes.election.LeaderWatch;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.lock.LockState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listeners for election leaders on one node. A watch compares the state with what it last delivered, so it has no
+ * queue, and a snapshot is like any other change.
+ */
+final class LeaderWatches implements StateListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long NOTHING_DELIVERED = -1;
+
+    private final RecipeClient client;
+    private final LockState locks;
+    private final Map<String, Set<Watch>> byName = new LinkedHashMap<>();
+    /** New watches wait for a read, so that a node which replays its log reports no former leader. */
+    private final Set<Watch> starting = new LinkedHashSet<>();
+
+    private boolean reading;
+
+    LeaderWatches(RecipeClient client, LockState locks) {
+        this.client = client;
+        this.locks = locks;
+        client.observe(this);
+    }
+
+    /** Any thread. */
+    LeaderWatch watch(String name, Consumer<Optional<LeaderInfo>> listener) {
+        return client.callLocked(() -> {
+            client.requireOpen();
+            Watch watch = new Watch(name, listener);
+            client.views().follow(watch.query, watch.onChange);
+            starting.add(watch);
+            if (!reading) {
+                read();
+            }
+            return watch;
+        });
+    }
+
+    private void read() {
+        reading = !starting.isEmpty() && !client.isClosed();
+        if (!reading) {
+            return;
+        }
+        List<Watch> covered = new ArrayList<>(starting);
+        // On a client, the answer to any query also follows the first answers of all earlier subscriptions.
+        client.views()
+                .read(
+                        covered.get(0).query,
+                        MountHost.Lane.CONTROL,
+                        client.settings().proposeTimeout(),
+                        (reached, failure) -> {
+                            if (failure == null) {
+                                covered.forEach(Watch::begin);
+                                read();
+                            } else {
+                                client.scheduler().after(RETRY_NANOS, this::read);
+                            }
+                        });
+    }
+
+    @Override
+    public void afterRecord() {
+        for (String name : locks.changedNames()) {
+            byName.getOrDefault(name, Set.of()).forEach(Watch::wake);
+        }
+    }
+
+    @Override
+    public void afterRestore() {
+        byName.values().forEach(watches -> watches.forEach(Watch::wake));
+    }
+
+    private final class Watch implements LeaderWatch {
+        private final String name;
+        private final Query.LeaderOf query;
+        private final Runnable onChange = this::wake;
+        private final Consumer<Optional<LeaderInfo>> listener;
+        /** The token of the leader in the last call; 0 if there was no leader. */
+        private long delivered = NOTHING_DELIVERED;
+        /** Whether a call is queued or running. */
+        private boolean busy;
+
+        private boolean closed;
+
+        Watch(String name, Consumer<Optional<LeaderInfo>> listener) {
+            this.name = name;
+            this.query = new Query.LeaderOf(name);
+            this.listener = listener;
+        }
+
+        void begin() {
+            if (starting.remove(this)) {
+                byName.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(this);
+                wake();
+            }
+        }
+
+        private boolean isDue() {
+            return !closed && !client.isClosed() && !starting.contains(this) && leaderToken() != delivered;
+        }
+
+        private Optional<LeaderInfo> leader() {
+            return ElectionHandle.leaderIn(client.views().followed(query));
+        }
+
+        private long leaderToken() {
+            return leader().map(LeaderInfo::token).orElse(0L);
+        }
+
+        void wake() {
+            if (!busy && isDue()) {
+                busy = true;
+                client.host().dispatch(this::deliver);
+            }
+        }
+
+        private void deliver() {
+            Optional<LeaderInfo> leader;
+            synchronized (client) {
+                busy = isDue();
+                if (!busy) {
+                    return;
+                }
+                if (client.host().isSuspended()) {
+                    client.scheduler().after(RETRY_NANOS, () -> client.host().dispatch(this::deliver));
+                    return;
+                }
+                leader = leader();
+                delivered = leaderToken();
+            }
+            try {
+                listener.accept(leader);
+            } catch (Throwable t) {
+                LOG.warn("A listener of {} threw an exception; the watch continues", Kind.ELECTION.named(name), t);
+            }
+            synchronized (client) {
+                busy = false;
+                wake();
+            }
+        }
+
+        @Override
+        public void close() {
+            client.runLocked(() -> {
+                closed = true;
+                client.views().unfollow(query, onChange);
+                starting.remove(this);
+                byName.computeIfPresent(
+                        name, (any, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
+            });
+        }
+    }
+}

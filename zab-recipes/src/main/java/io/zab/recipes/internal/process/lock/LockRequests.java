@@ -1,0 +1,260 @@
+package io.zab.recipes.internal.process.lock;
+
+import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Hold;
+import io.zab.recipes.Limits;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.BlockingCalls;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.process.SessionHold;
+import io.zab.recipes.internal.process.Wait;
+import io.zab.recipes.internal.state.lock.LockExtension;
+import io.zab.recipes.internal.state.lock.LockState;
+import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.lock.Holder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the requests for one lock, semaphore or election. Any thread. */
+public final class LockRequests implements FencedSemaphore {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    /** How long the code that uses a revoked or expired hold has to stop, before the node releases the hold for it. */
+    private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final RecipeClient client;
+    final LockState locks;
+    final Kind kind;
+    final String name;
+    final LockClient shared;
+    private final int capacity;
+    private final @Nullable Duration maxHoldTime;
+    private final byte @Nullable [] payload;
+
+    public LockRequests(RecipeClient client, LockState locks, Kind kind, String name, int capacity) {
+        this(client, locks, kind, name, capacity, null, null);
+    }
+
+    private LockRequests(
+            RecipeClient client,
+            LockState locks,
+            Kind kind,
+            String name,
+            int capacity,
+            @Nullable Duration maxHoldTime,
+            byte @Nullable [] payload) {
+        Checks.require(Checks.first(
+                Checks.name("name", name), Checks.range("the number of permits", capacity, 1, Integer.MAX_VALUE)));
+        this.client = client;
+        this.locks = locks;
+        this.kind = kind;
+        this.name = name;
+        this.capacity = capacity;
+        this.maxHoldTime = maxHoldTime;
+        this.payload = payload;
+        this.shared = LockClient.of(client, locks);
+    }
+
+    @Override
+    public LockRequests withMaxHoldTime(Duration time) {
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Limits.DELAY) > 0) {
+            throw new IllegalArgumentException("The maximum hold time of " + kind.named(name) + " is " + time
+                    + ". Use 1 ms to " + Limits.DELAY.toDays() + " days");
+        }
+        return new LockRequests(client, locks, kind, name, capacity, time, payload);
+    }
+
+    /** For elections only. */
+    LockRequests withPayload(byte[] published) {
+        return new LockRequests(client, locks, kind, name, capacity, maxHoldTime, published);
+    }
+
+    @Override
+    public CompletableFuture<List<Holder>> holders() {
+        return client.query(
+                new Query.Holders(kind, name),
+                answer -> answer.all(View.Held.class).map(View.Held::holder).toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> forceRelease(long token) {
+        return shared.releases().release(kind, name, token);
+    }
+
+    @Override
+    public CompletableFuture<Hold> acquire(int permits) {
+        return request(permits, Wait.FOREVER, false, Optional::orElseThrow);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> tryAcquire(int permits, Duration wait) {
+        return request(permits, Checks.nanos(wait), false, Function.identity());
+    }
+
+    @Override
+    public Hold acquireBlocking(int permits) throws InterruptedException {
+        return BlockingCalls.call(() -> acquire(permits));
+    }
+
+    /** Like {@link #tryAcquire}, but even a single attempt gives up if the cluster does not answer. */
+    CompletableFuture<Optional<Hold>> requestPromptly(int permits, long waitNanos) {
+        return request(permits, waitNanos, true, Function.identity());
+    }
+
+    Duration proposeTimeout() {
+        return client.settings().proposeTimeout();
+    }
+
+    private <T> CompletableFuture<T> request(
+            int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
+        Refusal refusal = Checks.range("the number of permits", permits, 1, capacity);
+        return refusal != null
+                ? ZabFuture.failed(refusal.toException())
+                : new Request<>(permits, waitNanos, prompt, result).startWhenSupported();
+    }
+
+    /** A wait that becomes a hold. It stays tracked while it is held, so that it learns of the session's end. */
+    private final class Request<T> extends Wait<T> {
+        private final int permits;
+        private final Function<Optional<Hold>, T> result;
+        private @Nullable SessionHold hold;
+        /** Ends the hold at its maximum time, or releases it after it was ended. */
+        private Scheduler.@Nullable Alarm holdAlarm;
+
+        private volatile @Nullable String endedBecause;
+
+        Request(int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
+            super(LockRequests.this.client, LockRequests.this.name, waitNanos, prompt);
+            this.permits = permits;
+            this.result = result;
+        }
+
+        /** A request with a payload waits for version 2 of the mount. */
+        CompletableFuture<T> startWhenSupported() {
+            if (payload == null || client.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
+                return start();
+            }
+            client.runLocked(() -> client.gate(Feature.ELECTION_PAYLOADS).whenOpen(failure -> {
+                if (failure != null) {
+                    fail(failure);
+                } else if (!future.isDone()) {
+                    CompletableFuture<T> started = start();
+                    try {
+                        if (!started.equals(future)) {
+                            started.join();
+                        }
+                    } catch (CompletionException rejected) { // An overloaded node returns another, failed future.
+                        fail(Objects.requireNonNull(rejected.getCause()));
+                    }
+                }
+            }));
+            return future;
+        }
+
+        @Override
+        protected byte[] command(ClaimId claim) {
+            return payload == null
+                    ? locks.encode(new LockState.Acquire(claim, kind, name, capacity, permits, queues()))
+                    : locks.extension().encode(new LockExtension.Command.Campaign(claim, name, payload));
+        }
+
+        @Override
+        protected void check() {
+            ClaimId claim = claimId();
+            long token = client.views().claim(claim).token();
+            if (token == 0 || !decide()) {
+                return;
+            }
+            SessionHold granted = new SessionHold(client, lease(), claim, 0, token, waiter -> {
+                stopTracking(claim);
+                client.claims().forget(this);
+                client.claims().withdraw(claim, waiter);
+            });
+            hold = granted;
+            if (maxHoldTime != null) {
+                long until = client.scheduler().now() + maxHoldTime.toNanos();
+                granted.expireAt(until);
+                holdAlarm = client.scheduler()
+                        .at(until, () -> end(granted, "it reached its maximum hold time of " + maxHoldTime));
+            }
+            shared.releases().track(claim, () -> end(granted, "it was released by force"));
+            deliverGrant(() -> {
+                if (!granted.isValid()) {
+                    future.completeExceptionally(whyNotDelivered());
+                    granted.close();
+                } else if (!future.complete(result.apply(Optional.of(granted)))) {
+                    granted.close();
+                }
+            });
+        }
+
+        private RuntimeException whyNotDelivered() {
+            if (endedBecause == null && !lease().isValid()) {
+                return lostBeforeDelivery();
+            }
+            return new SessionLostException("The hold of " + kind.named(name)
+                    + " was lost before it could be delivered: "
+                    + Objects.requireNonNullElse(endedBecause, "it reached its maximum hold time") + ". Try again");
+        }
+
+        /** Takes the hold from its holder, while the session continues. */
+        private void end(SessionHold held, String because) {
+            if (endedBecause == null) {
+                endedBecause = because;
+                LOG.warn("The hold of {} with token {} is lost: {}", kind.named(name), held.token(), because);
+                stopTracking(held.claim());
+                held.lose();
+                holdAlarm = client.scheduler().after(STOP_NANOS, held::close);
+            }
+        }
+
+        private void stopTracking(ClaimId claim) {
+            shared.releases().untrack(claim);
+            if (holdAlarm != null) {
+                holdAlarm.cancel();
+            }
+        }
+
+        /** A granted request disappears only by a forced release, which a snapshot may have skipped. */
+        @Override
+        protected void onMissing() {
+            if (hold == null) {
+                super.onMissing();
+            } else {
+                client.claims().forget(this);
+                end(hold, "it was released by force");
+            }
+        }
+
+        @Override
+        protected T timedOut() {
+            return result.apply(Optional.empty());
+        }
+
+        @Override
+        protected void fail(Throwable failure) {
+            if (hold != null) {
+                stopTracking(hold.claim());
+                hold.lose();
+            }
+            super.fail(failure);
+        }
+    }
+}

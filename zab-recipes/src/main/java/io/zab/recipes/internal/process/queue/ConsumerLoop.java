@@ -1,0 +1,407 @@
+package io.zab.recipes.internal.process.queue;
+
+import io.zab.Codec;
+import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.Claim;
+import io.zab.recipes.internal.process.Drains;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.process.Scope;
+import io.zab.recipes.internal.process.queue.HandlerRun.Outcome;
+import io.zab.recipes.queue.ConsumerOptions;
+import io.zab.recipes.queue.ConsumerStats;
+import io.zab.recipes.queue.MessageHandler;
+import io.zab.recipes.queue.QueueConsumer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A consumer. It keeps takes waiting while it has free capacity, and starts a {@link HandlerRun} for each message. The
+ * client's monitor guards its state, and only the public methods may be called without it.
+ */
+final class ConsumerLoop<T> implements QueueConsumer {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final int CONCURRENCY_MAX = Limits.CLAIMS_PER_SESSION / 2;
+    /** Each waiting take is a record in the log, and is served before the later takes of other consumers. */
+    private static final int WAITING_TAKES_MAX = 64;
+
+    /** Bounds the threads that handlers which never return can use up. Each further one keeps its slot. */
+    private static final int ABANDONED_MAX = 64;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** How long an interrupted handler has to return. */
+    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final QueueRequests queue;
+    final Codec<T> codec;
+    final ConsumerOptions options;
+    final MessageHandler<T> handler;
+    private final RecipeClient client;
+    private final Consumers consumers;
+    final Scope scope;
+    private final int concurrency;
+    private final HandlerThreads threads;
+    private final Set<Take> takes = new LinkedHashSet<>();
+    private final Set<HandlerRun<T>> runs = new LinkedHashSet<>();
+    private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+    private final List<ZabFuture<Void>> stopFutures = new ArrayList<>();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    /** The acknowledgements, returns and withdrawals that have not been applied. */
+    private int unconfirmed;
+    /** The handlers that are still executing although their attempts have timed out. */
+    private int abandoned;
+    /** The tasks without a message that wait in the application's executor. They keep their slots. */
+    private int stranded;
+
+    private boolean paused;
+    private volatile long interruptAt;
+    private boolean stopping;
+    private long nextWarningAt;
+    private Scheduler.@Nullable Alarm stopAlarm;
+
+    ConsumerLoop(
+            Consumers consumers,
+            Scope scope,
+            QueueRequests queue,
+            Codec<T> codec,
+            int concurrency,
+            ConsumerOptions options,
+            MessageHandler<T> handler) {
+        if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
+            throw new IllegalArgumentException("The concurrency of a consumer of " + queue.label() + " is "
+                    + concurrency + ". Use 1 to " + CONCURRENCY_MAX);
+        }
+        this.consumers = consumers;
+        this.scope = scope;
+        this.queue = queue;
+        this.client = queue.client;
+        this.codec = codec;
+        this.concurrency = concurrency;
+        this.options = Objects.requireNonNull(options, "options");
+        this.handler = Objects.requireNonNull(handler, "handler");
+        this.threads =
+                new HandlerThreads(client, queue.label(), options.executor().orElse(null));
+    }
+
+    QueueConsumer start() {
+        client.runLocked(() -> {
+            consumers.add(this);
+            advance();
+        });
+        return this;
+    }
+
+    // ---- Taking
+
+    /** Fills the free capacity with takes, or completes a stop. */
+    private void advance() {
+        if (client.isClosed() || (stopping && runs.isEmpty() && unconfirmed == 0)) {
+            finishStop();
+            return;
+        }
+        int slots = concurrency - stranded - Math.max(0, abandoned - ABANDONED_MAX);
+        if (slots <= 0 && !stopping) {
+            pause(new IllegalStateException(
+                    abandoned + " of its handlers ignore their interrupts. Restart this process to end them"));
+        }
+        while (!stopping
+                && !paused
+                && takes.size() < WAITING_TAKES_MAX
+                && takes.size() + runs.size() < slots
+                && unconfirmed <= concurrency) {
+            Take take = new Take();
+            takes.add(take);
+            client.claims().add(take);
+        }
+    }
+
+    /** Replaces the waiting takes from an earlier mount version, which would count attempts by its rules. */
+    void replaceOutdatedTakes() {
+        for (Take take : List.copyOf(takes)) {
+            if (take.version < client.host().activeVersion()) {
+                takes.remove(take);
+                client.claims().withdraw(take, confirmation());
+            }
+        }
+    }
+
+    /** Takes no further messages for a moment, so that a lasting failure does not cause a busy loop. */
+    void pause(Throwable cause) {
+        if (client.isClosed()) {
+            finishStop();
+        } else if (!paused) {
+            paused = true;
+            warn(cause);
+            client.scheduler().after(RETRY_NANOS, this::resume);
+        }
+    }
+
+    private void resume() {
+        paused = false;
+        advance();
+    }
+
+    private void warn(Throwable cause) {
+        long now = client.scheduler().now();
+        // The session logs its own loss.
+        if (now >= nextWarningAt && !(cause instanceof SessionLostException)) {
+            nextWarningAt = now + WARNING_GAP_NANOS;
+            LOG.warn("A consumer of {} cannot take messages, and keeps trying: {}", queue.label(), cause.toString());
+        }
+    }
+
+    /** A request for one message. It is tracked until its handler returns, to learn if the delivery or node ends. */
+    private final class Take extends Claim {
+        private @Nullable HandlerRun<T> run;
+        /** The mount version that was active when the take was sent. */
+        private int version = Integer.MAX_VALUE;
+
+        Take() {
+            super(ConsumerLoop.this.client);
+        }
+
+        @Override
+        protected byte[] command(ClaimId claim) {
+            version = client.host().activeVersion();
+            return queue.consumerTake(claim, options.lease().toNanos());
+        }
+
+        @Override
+        protected void refresh() {
+            if (run == null && client.views().claim(claimId()) instanceof View.Taken taken) {
+                if (queue.rejectIfExhausted(taken)) {
+                    takes.remove(this);
+                    client.claims().forget(this);
+                    advance();
+                    return;
+                }
+                HandlerRun<T> granted = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
+                run = granted;
+                takes.remove(this);
+                runs.add(granted);
+                granted.start(threads, taken.isolated(), taken.limited());
+                advance();
+            }
+        }
+
+        @Override
+        protected void onMissing() {
+            if (run == null) {
+                super.onMissing();
+            } else {
+                run.onDeliveryEnded();
+            }
+        }
+
+        @Override
+        protected void onRefused(Refusal refusal) {
+            if (run != null || refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {
+                super.onRefused(refusal);
+                return;
+            }
+            queue.afterConflict(() -> {
+                if (takes.contains(this)) {
+                    client.claims().add(this);
+                }
+            });
+        }
+
+        @Override
+        protected void fail(Throwable failure) {
+            if (run != null) {
+                pause(failure);
+                run.onDeliveryEnded();
+            } else {
+                takes.remove(this);
+                pause(failure);
+            }
+        }
+    }
+
+    // ---- For the runs
+
+    /** Returns the waiter for a command that closing waits for. */
+    Outbox.Waiter confirmation() {
+        unconfirmed++;
+        return failure -> {
+            unconfirmed--;
+            advance();
+        };
+    }
+
+    /** @param outcome null if the handler was never called */
+    void onFinished(HandlerRun<T> run, @Nullable Outcome outcome) {
+        runs.remove(run);
+        if (outcome != null) {
+            outcomes.merge(outcome, 1L, Long::sum);
+        }
+        advance();
+    }
+
+    boolean hasAbandoned() {
+        return abandoned > 0;
+    }
+
+    void countStranded(int change) {
+        stranded += change;
+        advance();
+    }
+
+    void onAbandoned() {
+        abandoned++;
+    }
+
+    void onAbandonedHandlerEnded() {
+        abandoned--;
+        advance();
+    }
+
+    // ---- Stopping
+
+    void beginStop() {
+        if (stopAlarm == null) {
+            scheduleInterrupt(options.closeTimeout());
+        }
+        stopTaking();
+    }
+
+    /** Takes no further message. The future completes at the close timeout at the latest, but no handler is interrupted. */
+    CompletableFuture<Void> drain() {
+        ZabFuture<Void> future = new ZabFuture<>(client.host().stageExecutor());
+        stopFutures.add(future);
+        stopTaking();
+        return Drains.within(options.closeTimeout(), future);
+    }
+
+    private void stopTaking() {
+        if (!stopping) {
+            stopping = true;
+            Outbox.Waiter allWithdrawn = confirmation();
+            List<Take> waiting = List.copyOf(takes);
+            takes.clear();
+            waiting.forEach(take -> client.claims().withdraw(take, confirmation()));
+            allWithdrawn.done(null);
+        }
+        advance();
+    }
+
+    /** Begins to stop, or replaces the timeout of a stop that has begun. */
+    void stopWithin(Duration timeout) {
+        beginStop();
+        if (stopped.getCount() > 0) {
+            scheduleInterrupt(timeout);
+        }
+    }
+
+    private void scheduleInterrupt(Duration timeout) {
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        interruptAt = client.scheduler().now() + timeout.toNanos();
+        stopAlarm = client.scheduler().at(interruptAt, () -> {
+            stopAlarm = client.scheduler().after(GRACE_NANOS, this::finishStop);
+            interruptHandlers();
+        });
+    }
+
+    void onNodeClosed() {
+        interruptHandlers();
+        finishStop();
+    }
+
+    private void interruptHandlers() {
+        if (!runs.isEmpty()) {
+            LOG.warn("A consumer of {} is closing, and interrupts {} handlers", queue.label(), runs.size());
+        }
+        List.copyOf(runs).forEach(run -> run.abort(Outcome.INTERRUPTED));
+    }
+
+    @SuppressWarnings("NullAway") // Null is the only value of Void.
+    private void finishStop() {
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        threads.release();
+        consumers.remove(this);
+        stopped.countDown();
+        stopFutures.forEach(future -> future.decide(() -> future.complete(null)));
+        stopFutures.clear();
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        ZabFuture<Void> future = new ZabFuture<>(client.host().stageExecutor());
+        client.runLocked(() -> {
+            stopFutures.add(future);
+            if (stopped.getCount() == 0) {
+                finishStop();
+            } else {
+                beginStop();
+            }
+        });
+        return future;
+    }
+
+    @Override
+    public void close() {
+        boolean calledByHandler = client.callLocked(() -> {
+            beginStop();
+            return runs.stream().anyMatch(HandlerRun::isOnCurrentThread);
+        });
+        if (calledByHandler) {
+            return;
+        }
+        try {
+            // The alarms normally end this wait, but they stop with the node.
+            while (!stopped.await(GRACE_NANOS, TimeUnit.NANOSECONDS)) {
+                if (client.scheduler().now() > interruptAt + GRACE_NANOS) {
+                    client.runLocked(this::interruptHandlers);
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            client.runLocked(this::interruptHandlers);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public String queueName() {
+        return queue.name;
+    }
+
+    @Override
+    public ConsumerStats stats() {
+        return client.callLocked(() -> new ConsumerStats(
+                runs.size(),
+                outcomes.getOrDefault(Outcome.SUCCEEDED, 0L),
+                outcomes.getOrDefault(Outcome.FAILED, 0L),
+                outcomes.getOrDefault(Outcome.UNDECODABLE, 0L),
+                outcomes.getOrDefault(Outcome.INTERRUPTED, 0L)));
+    }
+
+    @Override
+    public String toString() {
+        return "QueueConsumer[" + queue.label() + ", concurrency=" + concurrency + "]";
+    }
+}

@@ -1,0 +1,65 @@
+package io.zab.recipes.internal.process.queue;
+
+import io.zab.recipes.internal.process.RecipeClient;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one consumer's handlers, on its own threads or on the application's executor. Callers hold the monitor. */
+final class HandlerThreads {
+    private final RecipeClient client;
+    private final String label;
+    private final @Nullable Executor application;
+    /** The consumer's concurrency bounds its size. */
+    private @Nullable ExecutorService pool;
+
+    HandlerThreads(RecipeClient client, String label, @Nullable Executor application) {
+        this.client = client;
+        this.label = label;
+        this.application = application;
+    }
+
+    /** Runs the task without the monitor, or calls {@code onRejected} with the monitor if no thread is available. */
+    void execute(Runnable task, Consumer<Throwable> onRejected) {
+        Executor executor = application;
+        if (executor != null) {
+            // The application's executor may block, or run the task directly.
+            client.host().dispatch(() -> execute(executor, task, onRejected));
+            return;
+        }
+        if (pool == null) {
+            pool = Executors.newCachedThreadPool(this::newThread);
+        }
+        execute(pool, task, onRejected);
+    }
+
+    private void execute(Executor executor, Runnable task, Consumer<Throwable> onRejected) {
+        try {
+            executor.execute(() -> {
+                try {
+                    task.run();
+                } catch (OutOfMemoryError e) {
+                    client.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
+                }
+            });
+        } catch (RuntimeException | Error e) {
+            client.runLocked(() -> onRejected.accept(e));
+        }
+    }
+
+    private Thread newThread(Runnable body) {
+        Thread thread = new Thread(body, "zab-recipes-" + client.settings().self() + "-" + label);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Lets each thread end as soon as it is idle. A later task gets a new thread. */
+    void release() {
+        if (pool != null) {
+            pool.shutdown();
+            pool = null;
+        }
+    }
+}

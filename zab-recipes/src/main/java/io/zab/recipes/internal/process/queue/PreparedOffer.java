@@ -1,0 +1,198 @@
+package io.zab.recipes.internal.process.queue;
+
+import io.zab.MountHost;
+import io.zab.PayloadTooLargeException;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.VersionGate;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
+import io.zab.recipes.internal.state.queue.QueueState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** An encoded, valid offer that has not been submitted. Any thread that does not hold the client's monitor. */
+public final class PreparedOffer {
+    record Key(String value, long retentionNanos, int maxKeys) {}
+
+    /**
+     * What this node's copy of the state predicts for a list of offers.
+     *
+     * @param accepted how many would be accepted before the first refusal
+     * @param consumed whether a consumer holds a message of the queue or waits for one
+     */
+    public record Forecast(int accepted, @Nullable Refusal refusal, boolean consumed) {}
+
+    private final QueueRequests requests;
+    private final RecipeClient client;
+    private final QueueCommand.Offer offer;
+    private final @Nullable Key key;
+    private final @Nullable Long timeMillis;
+
+    PreparedOffer(QueueRequests requests, QueueCommand.Offer offer, @Nullable Key key, @Nullable Long timeMillis) {
+        this.requests = requests;
+        this.client = requests.client;
+        this.offer = offer;
+        this.key = key;
+        this.timeMillis = timeMillis;
+    }
+
+    /** Returns the queue's name, including its namespace. */
+    public String queue() {
+        return offer.queue();
+    }
+
+    public int valueBytes() {
+        return offer.value().length;
+    }
+
+    /** Estimates the heap that the message takes, here or in its queue. */
+    public long heapBytes() {
+        return Table.charge(queue())
+                + valueBytes()
+                + (key == null ? 0 : KeysAndAttemptLimits.charge(queue(), key.value()));
+    }
+
+    /** Submits the offer with the propose timeout. */
+    public CompletableFuture<Long> submit() {
+        if (key == null && timeMillis == null) {
+            return requests.offer(offer);
+        }
+        byte[] record = requests.encodeOffer(offer, true, key, timeMillis);
+        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
+    }
+
+    /**
+     * Submits the offer without a deadline, so that its outcome is not unknown while the node runs. The offer must be
+     * {@linkplain #isSupported supported}.
+     *
+     * @param unbounded whether the offer may exceed the queue's bounds
+     * @return the message's id or a {@link Refusal}. If the node rejects the request, the future has already failed
+     */
+    public CompletableFuture<?> submitWithoutDeadline(MountHost.Lane lane, boolean unbounded) {
+        Bounds bounds = unbounded
+                ? new Bounds(
+                        Integer.MAX_VALUE, Long.MAX_VALUE, requests.requested().maxAttempts())
+                : requests.offered();
+        boolean ownBounds = client.isActive(Feature.CHANGED_QUEUE_OPTIONS);
+        Bounds named = ownBounds ? bounds : requests.boundsInUse();
+        if (!named.equals(bounds)) {
+            client.host().requestVersion();
+        }
+        Key sent = key != null && unbounded ? new Key(key.value(), key.retentionNanos(), Integer.MAX_VALUE) : key;
+        return client.host()
+                .proposeWithoutDeadline(requests.encodeOffer(offer.with(named), ownBounds, sent, timeMillis), lane);
+    }
+
+    /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
+    public boolean isSupported() {
+        VersionGate gate = timeMillis != null
+                ? client.gate(Feature.TIMED_OFFERS)
+                : key != null ? client.gate(Feature.OFFER_KEYS) : null;
+        if (gate == null || gate.isOpen()) {
+            return true;
+        }
+        client.host().requestVersion();
+        return false;
+    }
+
+    /** Returns why the offer is not supported. */
+    public String describeUnsupported() {
+        return "offers with a key or a time are unavailable, because "
+                + client.host().describeInactiveVersion();
+    }
+
+    /** Throws if even an empty queue would not accept the offer. */
+    public void requirePossible() {
+        int size = requests.encodeOffer(offer, true, key, timeMillis).length;
+        int sizeMax = client.settings().payloadBytesMax().getAsInt();
+        if (size > sizeMax) {
+            throw new PayloadTooLargeException(
+                    "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
+                            + ". Send a smaller message, or raise the limit on every voter");
+        }
+        Checks.require(Checks.first(load().refusal(), checkBounds(1, valueBytes(), 0)));
+    }
+
+    private Answer load() {
+        return client.views()
+                .recent(
+                        new Query.QueueLoad(queue(), client.isRemote() ? Integer.MAX_VALUE : 0),
+                        QueueRequests.FORECAST_AGE);
+    }
+
+    /**
+     * Predicts the outcome of offers to one queue, after other messages that are ahead of them.
+     *
+     * @param weight how many times each offer after the first counts, to leave capacity for other senders
+     */
+    public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
+        PreparedOffer first = offers.get(0);
+        first.requests.fetchInheritedBounds();
+        Answer answer = first.load();
+        View.QueueLoad load =
+                answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));
+        return first.client.callLocked(() -> {
+            QueueState queues = first.requests.queues;
+            // A client does not know the keys, so it counts a repeated offer as a new message.
+            Map<String, Long> known = queues.extension().keysOf(first.queue());
+            Set<String> added = new HashSet<>();
+            long messages = load.messages() + messagesAhead;
+            long bytes = load.bytes() + bytesAhead;
+            long keys = load.keys();
+            long heap = Table.charge(first.queue()) + bytesAhead;
+            Refusal refusal = answer.refusal();
+            int accepted = 0;
+            while (refusal == null && accepted < offers.size()) {
+                PreparedOffer next = offers.get(accepted);
+                if (next.key == null || (!known.containsKey(next.key.value()) && added.add(next.key.value()))) {
+                    long times = accepted == 0 ? 1 : weight;
+                    messages += times;
+                    bytes += times * next.valueBytes();
+                    keys += next.key == null ? 0 : times;
+                    heap += times * next.heapBytes();
+                    refusal = next.checkBounds(messages, bytes, keys);
+                    refusal = refusal != null ? refusal : first.checkMemory(heap, load);
+                }
+                accepted += refusal == null ? 1 : 0;
+            }
+            return new Forecast(accepted, refusal, load.consumed());
+        });
+    }
+
+    private @Nullable Refusal checkMemory(long heap, View.QueueLoad load) {
+        if (!client.isRemote()) {
+            return client.state().checkMemory(queue(), heap);
+        }
+        return heap <= load.freeBytes()
+                ? null
+                : Refusal.limit(
+                        requests.label() + " needs " + heap + " bytes, and the cluster's memory budget leaves it "
+                                + Math.max(0, load.freeBytes()) + ". Consume messages or delete keys, then try again");
+    }
+
+    private @Nullable Refusal checkBounds(long messages, long bytes, long keys) {
+        Bounds bounds = requests.requested();
+        if (messages > bounds.maxMessages() || bytes > bounds.maxBytes()) {
+            return Refusal.limit(
+                    requests.label() + " is full: it would hold " + messages + " of " + bounds.maxMessages()
+                            + " messages and " + bytes + " of " + bounds.maxBytes()
+                            + " bytes. Wait for the consumers, discard dead letters, or raise the bounds");
+        }
+        return key == null || keys <= key.maxKeys()
+                ? null
+                : Refusal.limit(requests.label() + " would remember more than " + key.maxKeys()
+                        + " offer keys. Try again later, raise that bound, or shorten the key retention");
+    }
+}

@@ -1,0 +1,322 @@
+package io.zab.recipes.internal.process.queue;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.FailureText;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.process.Outbox;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.state.queue.DeliveryLimits;
+import io.zab.recipes.internal.state.queue.MessageHistory;
+import io.zab.recipes.internal.state.queue.QueueState;
+import io.zab.recipes.internal.state.queue.TimedOffers;
+import io.zab.recipes.queue.QueueOptions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the records for one handle's offers, takes and nacks.
+ *
+ * <p>A record of mount version 1 must name the bounds that the queue was created with. If the handle's bounds differ,
+ * it asks for version 2, whose records may name any. While a node holds that version back, the handle uses the queue's
+ * bounds, so that a rolling deploy keeps working.
+ */
+public final class QueueRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    /** How long requests wait for version 2 before they use the queue's bounds. */
+    private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How old a client's knowledge of the queue's bounds and load may be. */
+    static final Duration FORECAST_AGE = Duration.ofMillis(100);
+
+    final RecipeClient client;
+    final QueueState queues;
+    final String name;
+    private final Bounds bounds;
+    private final boolean inherits;
+    private final boolean countsCrashes;
+    /** Bounded by the limits on operations and claims. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+
+    private volatile boolean activated;
+    private volatile boolean heldBack;
+    private volatile boolean asking;
+    private boolean warned;
+
+    QueueRequests(RecipeClient client, QueueState queues, String name, QueueOptions options) {
+        this.client = client;
+        this.queues = queues;
+        this.name = name;
+        this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
+        this.inherits = options.isInherited();
+        this.countsCrashes = options.countCrashes();
+        // Such a handle always names the queue's bounds, so it never needs version 2.
+        this.heldBack = inherits;
+    }
+
+    String label() {
+        return Kind.QUEUE.named(name);
+    }
+
+    private boolean allowsOwnBounds() {
+        return activated || client.gate(Feature.CHANGED_QUEUE_OPTIONS).isOpen();
+    }
+
+    Bounds boundsInUse() {
+        if (client.isRemote()) {
+            return client.views()
+                    .recent(new Query.QueueBounds(name), FORECAST_AGE)
+                    .first(View.CreatedWith.class)
+                    .map(View.CreatedWith::bounds)
+                    .orElse(bounds);
+        }
+        Bounds created = queues.boundsOf(name);
+        return created == null ? bounds : created;
+    }
+
+    /** Lets a client learn the inherited bounds. Under the monitor, it does not wait for the answer. */
+    void fetchInheritedBounds() {
+        var unused = requested();
+    }
+
+    /** Returns whether a delivery of this process still has its lease. The caller holds the monitor. */
+    boolean isLeased(ClaimId take) {
+        return client.views().hasClaim(take);
+    }
+
+    Bounds requested() {
+        return inherits ? boundsInUse() : bounds;
+    }
+
+    private boolean inheritsRemotely() {
+        return inherits && client.isRemote();
+    }
+
+    private byte[] inheritingTake(ClaimId claim, long leaseNanos, boolean waits, boolean byConsumer) {
+        fetchInheritedBounds(); // Only rejectIfExhausted needs them.
+        var take = new QueueCommand.Take(claim, name, Bounds.INHERITED, leaseNanos, waits);
+        return queues.limits.encode(new DeliveryLimits.Command.Take(take, byConsumer));
+    }
+
+    /** Returns the bounds that an offer names. */
+    Bounds offered() {
+        return inheritsRemotely() ? Bounds.INHERITED : requested();
+    }
+
+    /** The queue stores only the number, so inherited options treat any but the default as explicit. */
+    private boolean countsCrashes() {
+        return inherits ? boundsInUse().maxAttempts() != bounds.maxAttempts() : countsCrashes;
+    }
+
+    private boolean limitsDeliveries() {
+        return countsCrashes() && client.isActive(Feature.DELIVERY_LIMITS);
+    }
+
+    /** Returns the record of a take. The caller holds the monitor. */
+    byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
+        if (inheritsRemotely()) {
+            return inheritingTake(claim, leaseNanos, waits, false);
+        }
+        if (limitsDeliveries()) {
+            var take = new QueueCommand.Take(
+                    claim, name, requested(), Math.max(leaseNanos, DeliveryLimits.BEGIN_NANOS), waits);
+            return queues.limits.encode(new DeliveryLimits.Command.Take(take, false));
+        }
+        if (allowsOwnBounds()) {
+            return queues.encodeWithOwnBounds(
+                    new OwnBoundsCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
+        }
+        Bounds named = heldBack ? boundsInUse() : bounds;
+        if (!named.equals(bounds)) {
+            ask();
+        }
+        return queues.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
+    }
+
+    /** Like {@link #take}, for a consumer. */
+    byte[] consumerTake(ClaimId claim, long leaseNanos) {
+        if (inheritsRemotely()) {
+            return inheritingTake(claim, leaseNanos, true, true);
+        }
+        var take = new QueueCommand.Take(claim, name, requested(), leaseNanos, true);
+        if (limitsDeliveries()) {
+            return queues.limits.encode(new DeliveryLimits.Command.Take(take, true));
+        }
+        return client.isActive(Feature.CRASH_COUNTS)
+                ? queues.attempts.encode(new AttemptCommand.ConsumerTake(take))
+                : take(claim, leaseNanos, true);
+    }
+
+    /** Records that a delivery begins, and reports whether the application may see it. The caller holds the monitor. */
+    void begin(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
+        var begin = new DeliveryLimits.Command.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
+        client.outbox()
+                .send(queues.limits.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
+    }
+
+    /**
+     * Fails a delivery that exceeds maxAttempts because an earlier take did not count its crash, as under mount version
+     * 3. Repeating that makes the message a dead letter. The caller holds the monitor.
+     */
+    boolean rejectIfExhausted(View.Taken taken) {
+        Message leased = taken.message();
+        boolean exhausted = countsCrashes() && leased.attempts() > requested().maxAttempts() && taken.crashes() > 0;
+        if (exhausted) {
+            client.outbox().send(nack(taken.id(), leased.token(), 0, QueueState.CRASHED), Outbox.Waiter.NONE);
+        }
+        return exhausted;
+    }
+
+    /** Returns the record of a failed attempt. The cause may be empty, and is dropped before mount version 3. */
+    byte[] nack(long id, long token, long delayNanos, String cause) {
+        QueueCommand.Nack nack = new QueueCommand.Nack(id, token, delayNanos);
+        return !cause.isEmpty() && client.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
+                ? queues.attempts.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
+                : queues.encode(nack);
+    }
+
+    /** Adds the stack frames, if the mount version and the payload limit allow it. */
+    byte[] nack(long id, long token, long delayNanos, String cause, List<String> frames) {
+        if (!frames.isEmpty()
+                && !cause.isEmpty()
+                && client.gate(Feature.MESSAGE_HISTORY).isOpen()) {
+            var fail = new AttemptCommand.Fail(new QueueCommand.Nack(id, token, delayNanos), FailureText.of(cause));
+            byte[] record = queues.history.encode(new MessageHistory.Fail(fail, frames));
+            if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
+                return record;
+            }
+        }
+        return nack(id, token, delayNanos, cause);
+    }
+
+    /** Returns the record that returns a message whose consumer was cut off. */
+    byte[] lose(long id, long token) {
+        return client.gate(Feature.CRASH_COUNTS).isOpen()
+                ? queues.attempts.encode(new AttemptCommand.Lose(id, token))
+                : nack(id, token, 0, "");
+    }
+
+    QueueCommand.Offer offerCommand(int priority, long delayNanos, byte[] value) {
+        return new QueueCommand.Offer(name, offered(), priority, delayNanos, value);
+    }
+
+    /**
+     * Returns the oldest form of record that can express an offer.
+     *
+     * @param ownBounds whether its bounds may differ from the queue's. A key or a time implies that
+     */
+    byte[] encodeOffer(
+            QueueCommand.Offer offer, boolean ownBounds, PreparedOffer.@Nullable Key key, @Nullable Long timeMillis) {
+        if (key != null) {
+            var keyed = new OwnBoundsCommand.KeyedOffer(offer, key.value(), key.retentionNanos(), key.maxKeys());
+            return timeMillis == null
+                    ? queues.encodeWithOwnBounds(keyed)
+                    : queues.timedOffers.encode(new TimedOffers.Command.KeyedOffer(keyed, timeMillis));
+        }
+        if (timeMillis != null) {
+            return queues.timedOffers.encode(new TimedOffers.Command.Offer(offer, timeMillis));
+        }
+        return ownBounds ? queues.encodeWithOwnBounds(new OwnBoundsCommand.Offer(offer)) : queues.encode(offer);
+    }
+
+    /** Proposes an offer without a key. The caller must not hold the monitor. */
+    CompletableFuture<Long> offer(QueueCommand.Offer offer) {
+        return client.operation(
+                completion -> {
+                    boolean differs = !allowsOwnBounds() && !boundsInUse().equals(bounds);
+                    if (!heldBack && (differs || asking)) {
+                        client.runLocked(() -> offerLater(offer, completion));
+                        return;
+                    }
+                    if (differs && !asking) {
+                        client.runLocked(this::ask);
+                    }
+                    propose(offer, MountHost.Lane.DIRECT_WAITING, completion);
+                },
+                Long.class::cast);
+    }
+
+    private void offerLater(QueueCommand.Offer offer, RecipeHost.Completion completion) {
+        afterConflict(() -> {
+            if (client.isClosed()) {
+                completion.complete(null, client.closedException());
+            } else {
+                propose(offer, MountHost.Lane.DIRECT, completion);
+            }
+        });
+    }
+
+    private void propose(QueueCommand.Offer offer, MountHost.Lane lane, RecipeHost.Completion completion) {
+        boolean ownBounds = allowsOwnBounds();
+        byte[] record =
+                encodeOffer(ownBounds ? offer : offer.with(heldBack ? boundsInUse() : bounds), ownBounds, null, null);
+        client.host().propose(record, lane, client.settings().proposeTimeout(), (result, failure) -> {
+            if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.OTHER_BOUNDS) {
+                offerLater(offer, completion);
+            } else {
+                completion.complete(result, failure);
+            }
+        });
+    }
+
+    /** Runs the action once a request can succeed although the bounds differ. The caller holds the monitor. */
+    void afterConflict(Runnable action) {
+        waiting.add(action);
+        if (allowsOwnBounds() || heldBack) {
+            release();
+        } else {
+            ask();
+        }
+    }
+
+    private void ask() {
+        if (asking || inherits) {
+            return;
+        }
+        asking = true;
+        var alarm = client.scheduler().after(ACTIVATION_NANOS, () -> {
+            heldBack = true;
+            release();
+        });
+        client.gate(Feature.CHANGED_QUEUE_OPTIONS).whenOpen(failure -> {
+            alarm.cancel();
+            onAnswer(failure);
+        });
+    }
+
+    private void onAnswer(@Nullable RuntimeException failure) {
+        if (failure != null && !warned && !client.isClosed()) {
+            warned = true;
+            LOG.warn("The new options of {} do not apply yet: {}", label(), failure.getMessage());
+        }
+        activated = failure == null;
+        heldBack = failure != null;
+        release();
+        asking = false;
+    }
+
+    private void release() {
+        for (Runnable action = waiting.poll(); action != null; action = waiting.poll()) {
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.zab.recipes.internal.process.work;
+
+import io.zab.NodeClosedException;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.WorkCommand;
+import io.zab.recipes.internal.node.LeaderPlanning;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.Scope;
+import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.work.WorkExtension;
+import io.zab.recipes.internal.state.work.WorkState;
+import io.zab.recipes.work.Assignment;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkHandler;
+import io.zab.recipes.work.WorkOptions;
+import io.zab.recipes.work.Worker;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The work group handles and the workers of one node. */
+public final class WorkGroups implements StateListener {
+    private final RecipeClient client;
+    private final WorkState work;
+    private final Map<Long, WorkerClient> workers = new LinkedHashMap<>();
+    private long created;
+
+    public WorkGroups(RecipeClient client, WorkState work) {
+        this.client = client;
+        this.work = work;
+        client.observe(this);
+        client.observe(new LeaderPlanning(client, work));
+    }
+
+    static WorkCommand.Settings settings(WorkOptions options) {
+        return new WorkCommand.Settings(
+                options.leaderReserve(), options.restTime().toNanos());
+    }
+
+    public WorkGroup handle(String name, WorkOptions options, Scope scope) {
+        Checks.require(Checks.name("name", name));
+        return new Handle(name, Objects.requireNonNull(options, "options"), scope);
+    }
+
+    /**
+     * Drains this node's workers, and waits for each until its stop timeout. The caller must not hold the monitor.
+     *
+     * @param limit ends the wait earlier, unless it is null
+     */
+    public void drainAll(Scope scope, @Nullable Duration limit) {
+        List<WorkerClient> all = client.callLocked(() -> workers.values().stream()
+                .filter(worker -> scope.covers(worker.scope))
+                .toList());
+        long began = client.scheduler().now();
+        all.forEach(Worker::close);
+        for (WorkerClient worker : all) {
+            long timeout = Math.min(worker.stopTimeout.toNanos(), limit == null ? Long.MAX_VALUE : limit.toNanos());
+            try {
+                if (!worker.callingThreads.contains(Thread.currentThread())) {
+                    worker.drain().get(began + timeout - client.scheduler().now(), TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException e) {
+                // The node has closed or an item has not stopped. The session's end releases what is left.
+            }
+        }
+    }
+
+    @Override
+    public void afterRecord() {
+        for (WorkState.OwnerChange change : client.views().ownerChanges()) {
+            if (client.claims().find(change.owner()) instanceof WorkerClient worker) {
+                worker.reconcile(change.item());
+            }
+        }
+    }
+
+    /** Closing notifies every claim, but a worker that is waiting to join again is not a tracked claim. */
+    @Override
+    public void onClose(NodeClosedException closed) {
+        List.copyOf(workers.values()).forEach(worker -> worker.onClose(closed));
+    }
+
+    private final class Handle implements WorkGroup {
+        private final String name;
+        private final WorkOptions options;
+        private final Scope scope;
+
+        Handle(String name, WorkOptions options, Scope scope) {
+            this.scope = scope;
+            this.name = name;
+            this.options = options;
+        }
+
+        @Override
+        public CompletableFuture<Void> put(String item, int weight) {
+            Refusal refusal = Checks.first(
+                    Checks.name("item", item), Checks.range("the weight", weight, 1, WorkState.WEIGHT_MAX));
+            return client.submit(
+                    refusal, work, new WorkCommand.Put(name, settings(options), item, weight), RecipeClient::noResult);
+        }
+
+        @Override
+        public CompletableFuture<Void> remove(String item) {
+            return client.submit(
+                    Checks.name("item", item), work, new WorkCommand.Remove(name, item), RecipeClient::noResult);
+        }
+
+        @Override
+        public CompletableFuture<List<Assignment>> assignment() {
+            return client.query(
+                    new Query.Assignments(name),
+                    answer -> answer.all(View.Assigned.class)
+                            .map(View.Assigned::assignment)
+                            .toList());
+        }
+
+        @Override
+        public CompletableFuture<Void> retire(String worker) {
+            return client.submit(
+                    Checks.name("worker name", worker),
+                    work.extension(),
+                    new WorkExtension.Command.Retire(name, worker),
+                    RecipeClient::noResult);
+        }
+
+        @Override
+        public Worker join(int capacity, WorkHandler handler) {
+            if (!options.gracePeriod().isZero()) {
+                throw new IllegalArgumentException(Kind.WORK_GROUP.named(name) + " has a grace period of "
+                        + options.gracePeriod() + ", but the worker has no name. Call join(name, capacity, handler)");
+            }
+            return add(null, capacity, handler);
+        }
+
+        @Override
+        public Worker join(String worker, int capacity, WorkHandler handler) {
+            Checks.require(Checks.name("worker name", worker));
+            return add(worker, capacity, handler);
+        }
+
+        private Worker add(@Nullable String workerName, int capacity, WorkHandler handler) {
+            Objects.requireNonNull(handler, "handler");
+            Checks.require(Checks.range("the capacity", capacity, 1, WorkState.WEIGHT_MAX));
+            synchronized (client) {
+                client.requireOpen();
+                long key = client.settings().processId() + ++created;
+                WorkerClient worker = new WorkerClient(
+                        client,
+                        work,
+                        scope,
+                        name,
+                        workerName,
+                        options,
+                        key,
+                        capacity,
+                        handler,
+                        () -> workers.remove(key));
+                workers.put(key, worker);
+                worker.join();
+                return worker;
+            }
+        }
+    }
+}

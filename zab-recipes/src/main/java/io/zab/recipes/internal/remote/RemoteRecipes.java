@@ -1,0 +1,84 @@
+package io.zab.recipes.internal.remote;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.RecipeMount;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.RecipeThreads;
+import io.zab.transport.Waiting;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs an {@link Engine} in a client, as {@link RecipeMount} does on a node. Thread-safe. */
+public final class RemoteRecipes extends RecipeThreads implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final RemoteHost host;
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    public RemoteRecipes(CoordinationOptions options, Link.Dialer dialer, ClientSettings settings) {
+        super(options);
+        host = new RemoteHost(this, dialer, settings);
+        identify(host.engine().client());
+    }
+
+    public void start() {
+        host.start();
+        startTimer("zab-client-recipes");
+    }
+
+    @Override
+    public Engine engine() {
+        return host.engine();
+    }
+
+    public ClientHealth health() {
+        return host.health();
+    }
+
+    /** Returns why the client has stopped for good, or null while it runs. */
+    public @Nullable String stopReason() {
+        Throwable cause = failure.get();
+        return cause != null ? "the client has failed with " + cause : closed.get() ? "the client is closed" : null;
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        if (failure.compareAndSet(null, cause)) {
+            post(() -> {
+                engine().client().close("the client has failed with " + cause);
+                host.close();
+            });
+            LOG.error("The client has stopped, and its holds are lost. Restart the process", cause);
+        }
+    }
+
+    /** Frees the holds if a server confirms that within a second. Otherwise they expire. Idempotent. */
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            try {
+                endSession("the client is closed");
+                Waiting.uninterruptibly(System.nanoTime() + FLUSH_NANOS, this::awaitCommands);
+            } finally {
+                host.close();
+                stopThreads();
+            }
+        }
+    }
+
+    private boolean awaitCommands(long nanos) throws InterruptedException {
+        long until = System.nanoTime() + nanos;
+        while (host.hasPendingCommands() && until - System.nanoTime() > 0) {
+            Thread.sleep(1);
+        }
+        return !host.hasPendingCommands();
+    }
+}

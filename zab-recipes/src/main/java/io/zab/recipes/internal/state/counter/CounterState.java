@@ -1,0 +1,91 @@
+package io.zab.recipes.internal.state.counter;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.state.Inventory;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated counters. A counter at 0 has no row. */
+public final class CounterState extends RecipeState<CounterState.Command> {
+    public sealed interface Command {
+        String name();
+
+        @Tag(1)
+        record Add(String name, long delta) implements Command {}
+
+        @Tag(2)
+        record CompareAndSet(String name, long expected, long value) implements Command {}
+    }
+
+    private final Table<String, Long> counters =
+            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Table.charge(name), (name, row) -> name);
+    private final List<Table<?, ?>> tables = List.of(counters);
+
+    public CounterState(ReplicatedState state) {
+        super(state, 6, Codec.records(Command.class));
+        // A counter has no index entries, and its charge is fixed by mount version 1.
+        state.addOverhead(counters, -Table.ROW_BYTES / 2);
+    }
+
+    public long valueOf(String name) {
+        Long value = counters.get(name);
+        return value == null ? 0 : value;
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        String name = command.name();
+        long value = valueOf(name);
+        Refusal refusal = Checks.first(
+                state.checkName(Kind.COUNTER, name), state.checkMemory(name, value == 0 ? Table.charge(name) : 0));
+        if (refusal != null) {
+            return refusal;
+        }
+        if (command instanceof Command.CompareAndSet swap) {
+            if (value == swap.expected()) {
+                set(name, swap.value());
+            }
+            return value == swap.expected();
+        }
+        long delta = ((Command.Add) command).delta();
+        if (delta > 0 ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
+            return Refusal.limit(Kind.COUNTER.named(name) + " is " + value + ", and adding " + delta
+                    + " would overflow. Reset it with compareAndSet");
+        }
+        set(name, value + delta);
+        return value + delta;
+    }
+
+    private void set(String name, long value) {
+        if (value == 0) {
+            counters.remove(name);
+        } else {
+            counters.put(name, value);
+        }
+    }
+
+    @Override
+    protected @Nullable Kind kindOf(String name) {
+        return counters.get(name) == null ? null : Kind.COUNTER;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.COUNTERS,
+                () -> counters.items((name, value, bytes) -> new Inventory.Item(name, 0, bytes, true)),
+                (name, id) -> counters.remove(name) != null);
+    }
+}

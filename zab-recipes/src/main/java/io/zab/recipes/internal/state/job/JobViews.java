@@ -1,0 +1,53 @@
+package io.zab.recipes.internal.state.job;
+
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.StatusView;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.state.NameOrigins;
+import io.zab.recipes.job.JobStatus;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Computes the jobs' views from a node's state, and presents them. */
+public final class JobViews {
+    private JobViews() {}
+
+    static View.Runner runner(JobState jobs, ClaimId claim, String name) {
+        JobRow job = Objects.requireNonNull(jobs.job(name));
+        return new View.Runner(
+                claim,
+                job,
+                jobs.scheduleInForce(name),
+                jobs.placeOf(claim),
+                jobs.isRevoked(job.current().token()),
+                Optional.ofNullable(jobs.extension().next(name, job)));
+    }
+
+    public static Answer owner(JobState jobs, Query.JobOwner query) {
+        String name = query.name();
+        NameOrigins.Origin origin = query.origin().orElse(null);
+        Refusal refusal = jobs.checkOwner(name, query.schedule(), query.claimant(), origin);
+        return refusal == null
+                ? Answer.NONE
+                : Answer.of(new View.ForeignOwner(
+                        refusal,
+                        jobs.ownerOf(name).name(),
+                        jobs.ownerMayLapse(name, origin),
+                        jobs.knowsSchedule(name, query.schedule())));
+    }
+
+    public static Answer expiry(JobState jobs, String name, long token) {
+        return Answer.of(jobs.isInProgress(name, token) ? jobs.expiryNanos(name) : 0);
+    }
+
+    public static JobStatus status(View.JobInfo info, Namespace namespace) {
+        return new StatusView(
+                namespace.local(info.name()), info.job(), info.scheduleInForce(), new TreeSet<>(info.nodes()));
+    }
+}

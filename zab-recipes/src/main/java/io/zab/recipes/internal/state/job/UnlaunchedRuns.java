@@ -1,0 +1,171 @@
+package io.zab.recipes.internal.state.job;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What mount version 3 adds to {@link JobState}: a process gives back a run that it claimed but whose task it never
+ * called, and any runner then claims that run again.
+ *
+ * <p>Only the claiming process knows that, and it may be cut off for longer than its session lasts. So each job remembers
+ * its last few runs that ended with their runners. The occurrence stays marked as started, and the next claim removes the
+ * entry, so the task is still called at most once.
+ */
+public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
+    private static final int ENTRIES_MAX = 8;
+
+    public sealed interface Command {
+        /**
+         * States that this runner never launches a run with a token from {@code firstToken} to {@code lastToken}. It names
+         * a range because the process may not know whether its last start has won.
+         */
+        @Tag(1)
+        record GiveBack(String name, ClaimId runner, long firstToken, long lastToken) implements Command {}
+
+        /** Claims a run that was given back, or skips it. */
+        @Tag(2)
+        record Reclaim(ClaimId runner, long revision, long token, long time, boolean skip) implements Command {}
+    }
+
+    private record Entry(JobRow.Run run, boolean givenBack) {}
+
+    private record Row(List<Entry> entries) {}
+
+    private final Table<String, Row> rows = new Table<>(
+            Codec.strings(),
+            Codec.records(Row.class),
+            (name, row) -> row.entries().size() * Table.charge(name));
+    private final JobState jobs;
+
+    UnlaunchedRuns(ReplicatedState state, JobState jobs) {
+        super(state, 48, Codec.records(Command.class));
+        this.jobs = jobs;
+    }
+
+    private List<Entry> entries(String name) {
+        Row row = rows.get(name);
+        return row == null ? List.of() : row.entries();
+    }
+
+    /** Returns the oldest run that was given back and may be claimed now. A pause holds back all but triggered runs. */
+    JobRow.@Nullable Run next(String name, JobRow job) {
+        return entries(name).stream()
+                .filter(Entry::givenBack)
+                .map(Entry::run)
+                .filter(run -> run.triggered() || !job.agenda().paused())
+                .min(Comparator.comparingLong(JobRow.Run::occurrence))
+                .orElse(null);
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        return command instanceof Command.GiveBack back ? giveBack(back) : reclaim((Command.Reclaim) command);
+    }
+
+    private boolean giveBack(Command.GiveBack back) {
+        String name = back.name();
+        JobRow job = jobs.job(name);
+        if (job == null) {
+            return false;
+        }
+        if (covers(back, job.current())) {
+            if (jobs.isRevoked(job.current().token())) {
+                jobs.endUnreportedRun(name);
+                return false;
+            }
+            add(name, job.current(), true);
+            jobs.setCurrent(name, JobRow.Run.NONE);
+            return true;
+        }
+        for (Entry entry : entries(name)) {
+            if (!entry.givenBack() && covers(back, entry.run())) {
+                forget(name, entry.run()::equals);
+                add(name, entry.run(), true);
+                jobs.setCurrent(name, job.current());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean covers(Command.GiveBack back, JobRow.Run run) {
+        return run.peer() == state.proposer()
+                && run.runner().equals(back.runner())
+                && back.firstToken() <= run.token()
+                && run.token() <= back.lastToken();
+    }
+
+    private Object reclaim(Command.Reclaim reclaim) {
+        Refusal refusal = JobState.checkTime(reclaim.time());
+        if (refusal != null) {
+            return refusal;
+        }
+        JobState.Runner runner = jobs.entitled(reclaim.runner(), reclaim.revision());
+        JobRow job = runner == null ? null : jobs.job(runner.name());
+        if (runner == null || job == null || job.current().exists()) {
+            return false;
+        }
+        JobRow.Run run = next(runner.name(), job);
+        if (run == null || run.token() != reclaim.token()) {
+            return false;
+        }
+        forget(runner.name(), run::equals);
+        JobRow.Run claimed = new JobRow.Run(
+                reclaim.runner(),
+                state.proposer(),
+                state.zxid(),
+                run.occurrence(),
+                reclaim.time(),
+                run.attempt(),
+                run.triggered());
+        jobs.setCurrent(runner.name(), reclaim.skip() ? JobRow.Run.NONE : claimed);
+        return true;
+    }
+
+    /** Remembers a run that ends with its runner, whose process may yet give it back. */
+    void onRunnerLost(String name, JobRow.Run run) {
+        if (state.has(Feature.UNLAUNCHED_RUNS) && !jobs.isRevoked(run.token())) {
+            add(name, run, false);
+        }
+    }
+
+    private void add(String name, JobRow.Run run, boolean givenBack) {
+        List<Entry> entries = new ArrayList<>(entries(name));
+        entries.add(new Entry(run, givenBack));
+        if (entries.size() > ENTRIES_MAX) {
+            entries.remove(entries.stream()
+                    .filter(entry -> !entry.givenBack())
+                    .findFirst()
+                    .orElse(entries.get(0)));
+        }
+        rows.put(name, new Row(List.copyOf(entries)));
+    }
+
+    void forget(String name, Predicate<JobRow.Run> condition) {
+        List<Entry> kept = entries(name).stream()
+                .filter(entry -> !condition.test(entry.run()))
+                .toList();
+        if (kept.isEmpty()) {
+            rows.remove(name);
+        } else {
+            rows.put(name, new Row(kept));
+        }
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return List.of(rows);
+    }
+}

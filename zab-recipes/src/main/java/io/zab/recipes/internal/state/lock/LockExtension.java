@@ -1,0 +1,144 @@
+package io.zab.recipes.internal.state.lock;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.state.NamespaceUsage;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What mount version 2 adds to {@link LockState}: forced releases, and the payloads of election candidates. Rows and
+ * timers are keyed by {@link LockState.Request#order}, and end with their request.
+ *
+ * <p>A revoked hold keeps its permits until its node withdraws it, or a timer of 1.25 of that node's leases fires. A node
+ * invalidates the hold when it applies the revocation. Every renewal that it completes before that began before the
+ * revocation was applied anywhere, so the lease runs out before the timer fires.
+ */
+public final class LockExtension extends RecipeState<LockExtension.Command> {
+    public sealed interface Command {
+        /** Revokes the holds with this token. The result tells whether there is one. */
+        @Tag(1)
+        record Revoke(Kind kind, String name, long token) implements Command {}
+
+        /** Enters an election with a payload. */
+        @Tag(2)
+        record Campaign(ClaimId claim, String name, byte[] payload) implements Command {}
+    }
+
+    /** Like a lock, an election with a payload up to this size works in a namespace that has reached its quota. */
+    private static final int SMALL_PAYLOAD_BYTES = 1024;
+
+    private final LockState locks;
+    private final Table<Long, ClaimId> revoked =
+            new Table<>(Codec.longs(), ClaimId.CODEC, (order, claim) -> Table.ROW_BYTES);
+    private final Table<Long, byte[]> payloads =
+            new Table<>(Codec.longs(), Codec.bytes(), (order, payload) -> charge(payload));
+    private final List<Table<?, ?>> tables = List.of(revoked, payloads);
+
+    LockExtension(ReplicatedState state, LockState locks) {
+        super(state, 18, Codec.records(Command.class));
+        state.reserveFor(payloads);
+        this.locks = locks;
+    }
+
+    private static long charge(byte[] payload) {
+        return (long) Table.ROW_BYTES + payload.length;
+    }
+
+    boolean isRevoked(LockState.Request request) {
+        return revoked.get(request.order()) != null;
+    }
+
+    String payloadOf(LockState.Request request) {
+        byte[] payload = payloads.get(request.order());
+        return payload == null ? "" : new String(payload, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        return command instanceof Command.Revoke revoke ? revoke(revoke) : campaign((Command.Campaign) command);
+    }
+
+    private Object revoke(Command.Revoke revoke) {
+        Refusal refusal = state.checkName(revoke.kind(), revoke.name());
+        if (refusal != null) {
+            return refusal;
+        }
+        List<ClaimId> holders = locks.holdersWith(revoke.name(), revoke.token());
+        for (ClaimId claim : holders) {
+            LockState.Request request = Objects.requireNonNull(locks.request(claim));
+            // A repeated command must not start the timer again.
+            if (!isRevoked(request)) {
+                revoked.put(request.order(), claim);
+                state.timers().start(this, request.order(), expiryNanos(claim));
+                state.markChanged(claim);
+            }
+        }
+        return !holders.isEmpty();
+    }
+
+    /** Returns how long the cluster waits for the node of a revoked hold. */
+    long expiryNanos(ClaimId claim) {
+        long lease =
+                Objects.requireNonNull(state.sessions().get(claim.session())).leaseNanos();
+        return lease + lease / 4;
+    }
+
+    private Object campaign(Command.Campaign campaign) {
+        long bytes = charge(campaign.payload()) + 2 * Table.charge(campaign.name());
+        long quotaBytes = campaign.payload().length > SMALL_PAYLOAD_BYTES ? bytes : 0;
+        Refusal refusal = Checks.first(
+                Checks.value(campaign.payload()),
+                state.budget().check(NamespaceUsage.namespaceOf(campaign.name()), quotaBytes, 0),
+                state.checkReserve(bytes));
+        if (refusal != null) {
+            return refusal;
+        }
+        Object result =
+                locks.apply(new LockState.Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
+        if (!(result instanceof Refusal)) {
+            payloads.put(state.zxid(), campaign.payload());
+            state.usage().add(campaign.name(), charge(campaign.payload()));
+        }
+        return result;
+    }
+
+    @Override
+    protected void onTimer(long order) {
+        locks.endClaim(revoked.require(order), false);
+    }
+
+    void onRequestEnded(LockState.Request request) {
+        byte[] payload = payloads.remove(request.order());
+        if (payload != null) {
+            state.usage().add(request.name(), -charge(payload));
+        }
+        if (revoked.remove(request.order()) != null) {
+            state.timers().cancel(this, request.order());
+        }
+    }
+
+    /** A payload's row has no name, so its table cannot charge the namespace. */
+    @Override
+    protected void reindex() {
+        for (var row : locks.requests()) {
+            byte[] payload = payloads.get(row.value().order());
+            if (payload != null) {
+                state.usage().add(row.value().name(), charge(payload));
+            }
+        }
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+}

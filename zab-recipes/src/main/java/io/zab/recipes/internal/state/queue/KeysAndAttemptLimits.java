@@ -1,0 +1,167 @@
+package io.zab.recipes.internal.state.queue;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.state.Inventory;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What mount version 2 adds to the queues' state: offer keys, and the attempt limits of takes. A key has a timer once
+ * its message has left the queue.
+ */
+public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
+    record OfferKey(String queue, String key, long retentionNanos) {}
+
+    private final QueueState queues;
+    /** By the id of the message that was offered with the key. */
+    private final Table<Long, OfferKey> keys = new Table<>(
+            Codec.longs(),
+            Codec.records(OfferKey.class),
+            (id, row) -> charge(row.queue(), row.key()),
+            (id, row) -> row.queue());
+    /** The takes whose maxAttempts differs from the one that their queue was created with. */
+    private final Table<ClaimId, Long> attemptLimits =
+            new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Table.ROW_BYTES / 2);
+
+    private final List<Table<?, ?>> tables = List.of(keys, attemptLimits);
+    /** Message ids by queue and key. */
+    private final Map<String, Map<String, Long>> ids = new HashMap<>();
+
+    KeysAndAttemptLimits(ReplicatedState state, QueueState queues) {
+        super(state, 19, Codec.records(OwnBoundsCommand.class));
+        this.queues = queues;
+    }
+
+    /** Returns the message ids by key. */
+    public Map<String, Long> keysOf(String queue) {
+        return ids.getOrDefault(queue, Map.of());
+    }
+
+    public static long charge(String queue, String key) {
+        return Table.charge(queue) + 2L * key.length();
+    }
+
+    public static @Nullable Refusal checkKey(String key, long retentionNanos) {
+        return Checks.first(Checks.name("key", key), Checks.delay("key retention", retentionNanos));
+    }
+
+    @Override
+    protected RecipeState<?> extension() {
+        return queues.attempts;
+    }
+
+    @Override
+    protected Object apply(OwnBoundsCommand command) {
+        if (command instanceof OwnBoundsCommand.Offer offer) {
+            return queues.offer(offer.offer(), false, 0);
+        } else if (command instanceof OwnBoundsCommand.KeyedOffer offer) {
+            return offerOnce(offer);
+        } else if (command instanceof OwnBoundsCommand.Take take) {
+            return queues.take(take.take(), false);
+        }
+        OwnBoundsCommand.Cancel cancel = (OwnBoundsCommand.Cancel) command;
+        return queues.cancel(cancel.queue(), cancel.id());
+    }
+
+    private Object offerOnce(OwnBoundsCommand.KeyedOffer keyed) {
+        String queue = keyed.offer().queue();
+        Map<String, Long> known = keysOf(queue);
+        Long first = known.get(keyed.key());
+        if (first != null) {
+            return first;
+        }
+        Refusal refusal = checkKey(keyed.key(), keyed.retentionNanos());
+        if (refusal != null) {
+            return refusal;
+        }
+        // Forgetting a key early instead would let a retry duplicate its message.
+        if (known.size() >= keyed.maxKeys()) {
+            return Refusal.limit(Kind.QUEUE.named(queue) + " remembers " + known.size() + " offer keys, and maxKeys is "
+                    + keyed.maxKeys() + ". Try again later, raise maxKeys, or shorten the key retention");
+        }
+        Object result = queues.offer(keyed.offer(), false, charge(queue, keyed.key()));
+        if (result instanceof Long id) {
+            OfferKey row = new OfferKey(queue, keyed.key(), keyed.retentionNanos());
+            keys.put(id, row);
+            index(id, row);
+        }
+        return result;
+    }
+
+    private void index(long id, OfferKey row) {
+        ids.computeIfAbsent(row.queue(), any -> new HashMap<>()).put(row.key(), id);
+    }
+
+    void onMessageRemoved(long id) {
+        OfferKey row = keys.get(id);
+        if (row != null && row.retentionNanos() == 0) {
+            onTimer(id);
+        } else if (row != null) {
+            state.timers().start(this, id, row.retentionNanos());
+        }
+    }
+
+    /** A key's retention has run out. */
+    @Override
+    protected void onTimer(long id) {
+        OfferKey row = keys.require(id);
+        keys.remove(id);
+        ids.computeIfPresent(row.queue(), (queue, known) -> {
+            known.remove(row.key());
+            return known.isEmpty() ? null : known;
+        });
+    }
+
+    void setAttemptLimit(ClaimId take, int maxAttempts) {
+        attemptLimits.put(take, (long) maxAttempts);
+    }
+
+    long attemptLimit(ClaimId take, int ofQueue) {
+        Long limit = attemptLimits.get(take);
+        return limit == null ? ofQueue : limit;
+    }
+
+    void onTakeEnded(ClaimId take) {
+        attemptLimits.remove(take);
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        ids.clear();
+        keys.rows().forEach(row -> index(row.key(), row.value()));
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.OFFER_KEYS,
+                () -> {
+                    var queued = queues.messages();
+                    return keys.items(
+                            (id, key, bytes) -> new Inventory.Item(key.queue(), id, bytes, queued.get(id) == null));
+                },
+                (queue, id) -> {
+                    boolean retained = keys.get(id) != null && queues.messages().get(id) == null;
+                    if (retained) {
+                        state.timers().cancel(this, id);
+                        onTimer(id);
+                    }
+                    return retained;
+                });
+    }
+}

@@ -1,0 +1,73 @@
+package io.zab.recipes.internal.state.queue;
+
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.state.WaitList;
+import io.zab.recipes.queue.QueueStats;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** The index of one queue: what is delivered next, who is waiting, and how full it is. */
+final class QueueIndex {
+    private record Position(int priority, long id) {
+        static final Comparator<Position> ORDER =
+                Comparator.comparingInt(Position::priority).reversed().thenComparingLong(Position::id);
+    }
+
+    final WaitList waiters = new WaitList();
+
+    /** The number of leased messages, by the id of the session that has them. */
+    final Map<Long, Integer> leases = new HashMap<>();
+
+    final TreeSet<Long> dead = new TreeSet<>();
+    private final TreeSet<Position> ready = new TreeSet<>(Position.ORDER);
+    private int delayed;
+    private int leased;
+    private long bytes;
+
+    void add(long id, Message message) {
+        bytes += message.value().length;
+        switch (message.status()) {
+            case DELAYED -> delayed++;
+            case READY -> ready.add(new Position(message.priority(), id));
+            case LEASED -> countLease(message, 1);
+            case DEAD -> dead.add(id);
+        }
+    }
+
+    void remove(long id, Message message) {
+        bytes -= message.value().length;
+        switch (message.status()) {
+            case DELAYED -> delayed--;
+            case READY -> ready.remove(new Position(message.priority(), id));
+            case LEASED -> countLease(message, -1);
+            case DEAD -> dead.remove(id);
+        }
+    }
+
+    private void countLease(Message message, int change) {
+        leased += change;
+        leases.merge(message.taker().session(), change, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
+    boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
+    long nextReady() {
+        return ready.first().id();
+    }
+
+    int messages() {
+        return delayed + ready.size() + leased + dead.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    QueueStats stats() {
+        return new QueueStats(delayed, ready.size(), leased, dead.size(), bytes);
+    }
+}

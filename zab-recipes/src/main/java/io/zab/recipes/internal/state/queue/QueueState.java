@@ -1,0 +1,540 @@
+package io.zab.recipes.internal.state.queue;
+
+import io.zab.Codec;
+import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.Message.Status;
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.state.Inventory;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.queue.QueueStats;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a
+ * timer while it is leased, or delayed for a duration.
+ */
+public final class QueueState extends RecipeState<QueueCommand> {
+    /**
+     * @param order the zxid of the take
+     * @param message the id of the message that it holds; 0 while it waits
+     */
+    record Taker(String queue, long order, long leaseNanos, long message) {}
+
+    /** Learns of each new dead letter while its record is applied. It must not change the state. */
+    public interface DeathListener {
+        void onDied(long id, Message leased, String cause);
+    }
+
+    public static final String CRASHED = "Its consumer crashed or was cut off";
+
+    public final AttemptState attempts;
+    public final TimedOffers timedOffers;
+    public final DeliveryLimits limits;
+    public final MessageHistory history;
+    private final DeathListener deaths;
+    private final KeysAndAttemptLimits extension;
+    /** The bounds that each queue was created with. Records of mount version 1 must name them. */
+    private final Table<String, Bounds> queues = new Table<>(
+            Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name), (name, row) -> name);
+
+    private final Table<Long, Message> messages = new Table<>(
+            Codec.longs(),
+            Codec.records(Message.class),
+            (id, message) -> Table.charge(message.queue()) + message.value().length,
+            (id, row) -> row.queue());
+    private final Table<ClaimId, Taker> takers = new Table<>(
+            ClaimId.CODEC,
+            Codec.records(Taker.class),
+            (claim, taker) -> Table.charge(taker.queue()),
+            (claim, row) -> row.queue());
+    private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
+    private final Map<String, QueueIndex> indexes = new HashMap<>();
+    /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
+    private Set<String> changed = new LinkedHashSet<>();
+
+    public QueueState(ReplicatedState state, DeathListener deaths) {
+        super(state, 3, Codec.records(QueueCommand.class));
+        extension = new KeysAndAttemptLimits(state, this);
+        attempts = new AttemptState(state, this);
+        timedOffers = new TimedOffers(state, this);
+        limits = new DeliveryLimits(state, this);
+        history = new MessageHistory(state, this);
+        this.deaths = deaths;
+        state.addOverhead(queues, Table.ROW_BYTES);
+    }
+
+    @Override
+    public KeysAndAttemptLimits extension() {
+        return extension;
+    }
+
+    /** Encodes a record of mount version 2. Any thread. */
+    public byte[] encodeWithOwnBounds(OwnBoundsCommand command) {
+        return extension.encode(command);
+    }
+
+    // ---- Queries
+
+    /** Returns all messages by id. */
+    public PersistentMap<Long, Message> messages() {
+        return messages.rows();
+    }
+
+    /** Returns the id of the message that an existing take holds; 0 while it waits. */
+    long messageOf(ClaimId claim) {
+        return takers.require(claim).message();
+    }
+
+    /** Returns the bounds that the queue was created with. Without the monitor, the answer may be out of date. */
+    @Nullable
+    public Bounds boundsOf(String queue) {
+        return queues.get(queue);
+    }
+
+    @Override
+    public View.OfClaim viewOf(ClaimId claim) {
+        return QueueViews.take(this, claim);
+    }
+
+    QueueIndex indexOf(String queue) {
+        return indexes.getOrDefault(queue, new QueueIndex());
+    }
+
+    public QueueStats stats(String queue) {
+        return indexOf(queue).stats();
+    }
+
+    public void forEachQueue(BiConsumer<String, QueueStats> action) {
+        indexes.forEach((name, index) -> action.accept(name, index.stats()));
+    }
+
+    /** Returns the number of leased messages of an existing queue, by session. */
+    public Map<Long, Integer> leases(String queue) {
+        return Map.copyOf(indexes.getOrDefault(queue, new QueueIndex()).leases);
+    }
+
+    Map<Long, Message> deadLetters(String queue, long afterId, int max) {
+        Map<Long, Message> page = new LinkedHashMap<>();
+        Iterator<Long> ids = indexes.getOrDefault(queue, new QueueIndex())
+                .dead
+                .tailSet(afterId, false)
+                .iterator();
+        while (page.size() < max && ids.hasNext()) {
+            long id = ids.next();
+            page.put(id, messages.require(id));
+        }
+        return page;
+    }
+
+    // ---- Commands
+
+    @Override
+    protected Object apply(QueueCommand command) {
+        if (command instanceof QueueCommand.Offer offer) {
+            return offer(offer, true, 0);
+        } else if (command instanceof QueueCommand.Take take) {
+            return take(take, true);
+        } else if (command instanceof QueueCommand.Ack ack) {
+            return ifLeased(ack.id(), ack.token(), null, message -> replace(ack.id(), null));
+        } else if (command instanceof QueueCommand.Nack nack) {
+            return nack(nack, "Its consumer returned it with nack");
+        } else if (command instanceof QueueCommand.Extend extend) {
+            return ifLeased(extend.id(), extend.token(), Checks.lease(extend.leaseNanos()), message -> {
+                state.timers().start(this, extend.id(), extend.leaseNanos());
+                attempts.onExtended(extend.id(), extend.token());
+            });
+        } else if (command instanceof QueueCommand.Redrive redrive) {
+            return ifDead(redrive.queue(), redrive.id(), () -> {
+                attempts.forget(redrive.id());
+                history.onRedriven(redrive.id());
+                requeue(redrive.id(), 0, 0);
+            });
+        }
+        QueueCommand.Discard discard = (QueueCommand.Discard) command;
+        return ifDead(discard.queue(), discard.id(), () -> replace(discard.id(), null));
+    }
+
+    /** @param sameBounds whether the offer must name the bounds that the queue was created with */
+    Object offer(QueueCommand.Offer offer, boolean sameBounds, long keyBytes) {
+        if (inherits(offer.bounds())) {
+            return offer(offer.with(inheritedBounds(offer.queue())), sameBounds, keyBytes);
+        }
+        Refusal refusal = Checks.first(
+                state.checkName(Kind.QUEUE, offer.queue()),
+                checkBounds(offer.queue(), offer.bounds(), sameBounds),
+                Checks.value(offer.value()),
+                Checks.delay("delay", offer.delayNanos()),
+                checkCapacity(offer),
+                state.checkMemory(offer.queue(), 2 * Table.charge(offer.queue()) + offer.value().length + keyBytes));
+        if (refusal != null) {
+            return refusal;
+        }
+        create(offer.queue(), offer.bounds());
+        long id = state.zxid();
+        history.onOffered(id);
+        Status status = offer.delayNanos() > 0 ? Status.DELAYED : Status.READY;
+        replace(id, new Message(offer.queue(), offer.priority(), offer.value(), status, 0, 0, ClaimId.NONE));
+        if (status == Status.DELAYED) {
+            state.timers().start(this, id, offer.delayNanos());
+        }
+        return id;
+    }
+
+    boolean inherits(Bounds named) {
+        return Clients.isClient(state.proposer()) && named.equals(Bounds.INHERITED);
+    }
+
+    Bounds inheritedBounds(String queue) {
+        return Objects.requireNonNullElse(queues.get(queue), Bounds.DEFAULTS);
+    }
+
+    private @Nullable Refusal checkBounds(String queue, Bounds bounds, boolean sameBounds) {
+        Bounds fixed = queues.get(queue);
+        if (sameBounds && fixed != null && !fixed.equals(bounds)) {
+            return new Refusal(
+                    Refusal.Cause.OTHER_BOUNDS,
+                    Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not " + bounds.describe()
+                            + ". Use the same QueueOptions on every node");
+        }
+        return Checks.first(
+                Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),
+                Checks.range("maxBytes", bounds.maxBytes(), 1, Long.MAX_VALUE),
+                Checks.range("maxAttempts", bounds.maxAttempts(), 1, Integer.MAX_VALUE));
+    }
+
+    private @Nullable Refusal checkCapacity(QueueCommand.Offer offer) {
+        QueueIndex index = indexes.get(offer.queue());
+        int count = index == null ? 0 : index.messages();
+        long bytes = index == null ? 0 : index.bytes();
+        return count < offer.bounds().maxMessages()
+                        && bytes + offer.value().length <= offer.bounds().maxBytes()
+                ? null
+                : Refusal.limit(Kind.QUEUE.named(offer.queue()) + " is full: it holds " + count + " of "
+                        + offer.bounds().maxMessages()
+                        + " messages and " + bytes + " of " + offer.bounds().maxBytes()
+                        + " bytes, and this message has "
+                        + offer.value().length + " bytes. Wait for the consumers, or discard dead letters");
+    }
+
+    Object take(QueueCommand.Take take, boolean sameBounds) {
+        QueueIndex index = indexes.get(take.queue());
+        boolean available = index != null && attempts.admits(take.claim(), take.queue(), index);
+        // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
+        // memory. The limit on claims per session bounds the excess.
+        boolean needsMemory = take.queues()
+                && (index == null || index.messages() == 0 || !(available || state.mayExceedBudget(take.claim())));
+        Refusal refusal = Checks.first(
+                state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
+                checkBounds(take.queue(), take.bounds(), sameBounds),
+                Checks.lease(take.leaseNanos()));
+        if (refusal != null) {
+            return refusal;
+        }
+        if (!take.queues() && !available) {
+            return false;
+        }
+        if (!take.queues() && !state.sessions().isEligible(take.claim())) {
+            return Refusal.SESSION_SUSPECTED;
+        }
+        create(take.queue(), take.bounds())
+                .waiters
+                .add(state.zxid(), take.claim(), state.sessions().isEligible(take.claim()));
+        takers.put(take.claim(), new Taker(take.queue(), state.zxid(), take.leaseNanos(), 0));
+        if (take.bounds().maxAttempts() != queues.require(take.queue()).maxAttempts()) {
+            extension.setAttemptLimit(take.claim(), take.bounds().maxAttempts());
+        }
+        state.registerClaim(take.claim(), this);
+        changed.add(take.queue());
+        return true;
+    }
+
+    boolean cancel(String queue, long id) {
+        Message message = messages.get(id);
+        boolean waits = message != null
+                && message.queue().equals(queue)
+                && (message.status() == Status.DELAYED || message.status() == Status.READY);
+        if (waits) {
+            replace(id, null);
+        }
+        return waits;
+    }
+
+    Object nack(QueueCommand.Nack nack, String cause) {
+        return ifLeased(
+                nack.id(),
+                nack.token(),
+                Checks.delay("delay", nack.delayNanos()),
+                message -> failAttempt(nack.id(), nack.delayNanos(), cause));
+    }
+
+    Object ifLeased(long id, long token, @Nullable Refusal refusal, Consumer<Message> action) {
+        Message message = messages.get(id);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (message == null || message.status() != Status.LEASED || message.token() != token) {
+            return false;
+        }
+        if (!state.mayUse(message.taker())) {
+            return false;
+        }
+        action.accept(message);
+        return true;
+    }
+
+    private boolean ifDead(String queue, long id, Runnable action) {
+        Message message = messages.get(id);
+        boolean dead = message != null
+                && message.status() == Status.DEAD
+                && message.queue().equals(queue);
+        if (dead) {
+            action.run();
+        }
+        return dead;
+    }
+
+    // ---- Transitions
+
+    private QueueIndex create(String queue, Bounds bounds) {
+        if (queues.get(queue) == null) {
+            queues.put(queue, bounds);
+        }
+        return index(queue);
+    }
+
+    private QueueIndex index(String queue) {
+        return indexes.computeIfAbsent(queue, any -> new QueueIndex());
+    }
+
+    /** Replaces or deletes a message. Its timer and its take, if it has them, end. */
+    private void replace(long id, @Nullable Message next) {
+        Message old = messages.get(id);
+        if (old != null) {
+            index(old.queue()).remove(id, old);
+            changed.add(old.queue());
+            state.timers().cancel(this, id);
+            if (takers.remove(old.taker()) != null) {
+                attempts.onLeaseEnded(id, old);
+                attempts.onTakeEnded(old.taker());
+                extension.onTakeEnded(old.taker());
+                state.unregisterClaim(old.taker());
+            }
+        }
+        if (next == null) {
+            messages.remove(id);
+            extension.onMessageRemoved(id);
+            attempts.forget(id);
+            timedOffers.forget(id);
+            history.onRemoved(id);
+        } else {
+            messages.put(id, next);
+            index(next.queue()).add(id, next);
+            changed.add(next.queue());
+        }
+    }
+
+    /** Ends a lease as a failure. The take's maxAttempts decides whether the message is retried. */
+    private void failAttempt(long id, long delayNanos, String cause) {
+        Message message = messages.require(id);
+        int used = limits.covers(message) ? message.attempts() : message.attempts() - attempts.crashes(id);
+        if (used >= attemptLimit(message)) {
+            setStatus(id, Status.DEAD);
+            onDied(id, message, cause);
+        } else {
+            requeue(id, message.attempts(), delayNanos);
+            attempts.endIsolation(id);
+        }
+    }
+
+    /** Ends a lease whose consumer died or was cut off. Before mount version 3 that is a failure. */
+    void crashAttempt(long id) {
+        if (!attempts.isActive()) {
+            failAttempt(id, 0, CRASHED);
+            return;
+        }
+        Message message = messages.require(id);
+        if (limits.isUnseen(message)) {
+            requeue(id, message.attempts() - 1, 0);
+            return;
+        }
+        boolean limited = limits.covers(message);
+        long limit = attemptLimit(message);
+        boolean dies = limited
+                ? message.attempts() >= limit
+                : attempts.ranInIsolation(id, message) && attempts.crashes(id) + 1 >= limit;
+        setStatus(id, dies ? Status.DEAD : Status.READY);
+        attempts.onCrashed(id, limited && message.attempts() + 1 == limit);
+        if (dies) {
+            onDied(id, message, limited ? CRASHED : CRASHED + " " + attempts.crashes(id) + " times");
+        }
+    }
+
+    private long attemptLimit(Message leased) {
+        return extension.attemptLimit(
+                leased.taker(), queues.require(leased.queue()).maxAttempts());
+    }
+
+    private void onDied(long id, Message leased, String cause) {
+        attempts.onDied(id, cause);
+        history.onDied(id);
+        deaths.onDied(id, leased, cause);
+    }
+
+    /** Gives a message any status but leased, without a timer. */
+    void setStatus(long id, Status status) {
+        Message message = messages.require(id);
+        replace(id, message.unleased(status, message.attempts()));
+    }
+
+    /** Has the queue's waiting takes served at the end of this record. */
+    void recheck(String queue) {
+        changed.add(queue);
+    }
+
+    void recheckAll() {
+        queues.rows().forEach(row -> recheck(row.key()));
+    }
+
+    private void requeue(long id, int attemptsSoFar, long delayNanos) {
+        Message message = messages.require(id);
+        Status status = delayNanos > 0 ? Status.DELAYED : Status.READY;
+        replace(id, message.unleased(status, attemptsSoFar));
+        if (status == Status.DELAYED) {
+            state.timers().start(this, id, delayNanos);
+        }
+    }
+
+    /** A delay or a lease has run out. */
+    @Override
+    protected void onTimer(long id) {
+        Message message = messages.require(id);
+        if (message.status() != Status.LEASED) {
+            setStatus(id, Status.READY);
+        } else if (limits.isUnseen(message)
+                || attempts.isConsumerTake(message.taker())
+                || !state.sessions().isEligible(message.taker())) {
+            crashAttempt(id);
+        } else {
+            failAttempt(id, 0, "Its lease expired");
+        }
+    }
+
+    @Override
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {
+        Taker taker = takers.require(claim);
+        if (taker.message() == 0) {
+            takers.remove(claim);
+            attempts.onTakeEnded(claim);
+            extension.onTakeEnded(claim);
+            index(taker.queue()).waiters.remove(taker.order());
+            changed.add(taker.queue());
+            state.unregisterClaim(claim);
+        } else if (sessionEnded) {
+            crashAttempt(taker.message());
+        } else {
+            // A client withdraws only a take whose message its consumer never saw.
+            requeue(taker.message(), messages.require(taker.message()).attempts() - 1, 0);
+        }
+    }
+
+    @Override
+    protected void finishRecord() {
+        if (!changed.isEmpty()) {
+            List.copyOf(changed).forEach(this::deliver);
+            changed = new LinkedHashSet<>();
+        }
+    }
+
+    private void deliver(String queue) {
+        QueueIndex index = index(queue);
+        while (index.hasReady()) {
+            ClaimId claim = index.waiters.next(take -> attempts.admits(take, queue, index));
+            if (claim == null) {
+                break;
+            }
+            long id = index.nextReady();
+            Taker taker = takers.require(claim);
+            index.waiters.remove(taker.order());
+            Message leased = messages.require(id).leasedTo(claim, state.zxid());
+            replace(id, leased);
+            attempts.onLeased(id, leased);
+            takers.put(claim, new Taker(queue, taker.order(), taker.leaseNanos(), id));
+            state.timers().start(this, id, taker.leaseNanos());
+            state.markChanged(claim);
+        }
+        if (index.messages() == 0 && index.waiters.isEmpty()) {
+            indexes.remove(queue);
+            queues.remove(queue);
+        }
+    }
+
+    @Override
+    protected boolean isWaiting(ClaimId claim) {
+        return messageOf(claim) == 0;
+    }
+
+    @Override
+    protected void onSuspicionChanged(ClaimId claim) {
+        Taker taker = takers.require(claim);
+        if (taker.message() == 0) {
+            index(taker.queue())
+                    .waiters
+                    .setEligible(taker.order(), claim, state.sessions().isEligible(claim));
+        }
+        changed.add(taker.queue());
+    }
+
+    @Override
+    protected @Nullable Kind kindOf(String name) {
+        return indexes.containsKey(name) ? Kind.QUEUE : null;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        indexes.clear();
+        messages.rows().forEach(row -> index(row.value().queue()).add(row.key(), row.value()));
+        for (PersistentMap.Node<ClaimId, Taker> row : takers.rows()) {
+            if (row.value().message() == 0) {
+                index(row.value().queue())
+                        .waiters
+                        .add(row.value().order(), row.key(), state.sessions().isEligible(row.key()));
+            }
+            state.registerClaim(row.key(), this);
+        }
+    }
+
+    @Override
+    protected Inventory inventory() {
+        return new Inventory(
+                Inventory.Category.MESSAGES,
+                () -> messages.items((id, message, bytes) ->
+                        new Inventory.Item(message.queue(), id, bytes, message.status() != Status.LEASED)),
+                (queue, id) -> cancel(queue, id) || ifDead(queue, id, () -> replace(id, null)));
+    }
+}

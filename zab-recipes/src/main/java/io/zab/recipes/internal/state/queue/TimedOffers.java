@@ -1,0 +1,102 @@
+package io.zab.recipes.internal.state.queue;
+
+import io.zab.Codec;
+import io.zab.Tag;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+
+/** The messages that are delayed until a wall-clock time, in Unix milliseconds. A part of mount version 3. */
+public final class TimedOffers extends RecipeState<TimedOffers.Command> {
+    /** Keeps the apply thread from spending long on one record. */
+    private static final int RELEASES_PER_RECORD = 4096;
+
+    public sealed interface Command {
+        @Tag(1)
+        record Offer(QueueCommand.Offer offer, long time) implements Command {}
+
+        @Tag(2)
+        record KeyedOffer(OwnBoundsCommand.KeyedOffer offer, long time) implements Command {}
+
+        /** The voters' clocks have reached this time. */
+        @Tag(3)
+        record Release(long time) implements Command {}
+    }
+
+    private record Due(long time, long id) {}
+
+    private final QueueState queues;
+    /** By message id. */
+    private final Table<Long, Long> times =
+            new Table<>(Codec.longs(), Codec.longs(), (id, time) -> Table.ROW_BYTES / 2);
+
+    private final List<Table<?, ?>> tables = List.of(times);
+    private final TreeSet<Due> pending =
+            new TreeSet<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::id));
+
+    TimedOffers(ReplicatedState state, QueueState queues) {
+        super(state, 51, Codec.records(Command.class));
+        this.queues = queues;
+    }
+
+    @Override
+    protected RecipeState<?> extension() {
+        return queues.limits;
+    }
+
+    /** Returns the earliest time that a message waits for; {@link Long#MAX_VALUE} if none waits. */
+    public long nextTime() {
+        return pending.isEmpty() ? Long.MAX_VALUE : pending.first().time();
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        if (command instanceof Command.Offer timed) {
+            return holdUntil(timed.time(), queues.offer(timed.offer(), false, 0));
+        } else if (command instanceof Command.KeyedOffer timed) {
+            return holdUntil(timed.time(), queues.extension().apply(timed.offer()));
+        }
+        long time = ((Command.Release) command).time();
+        for (int i = 0; i < RELEASES_PER_RECORD && !pending.isEmpty() && nextTime() <= time; i++) {
+            long id = pending.first().id();
+            forget(id);
+            queues.setStatus(id, Message.Status.READY);
+        }
+        return true;
+    }
+
+    /** A refused offer and a repeated key have added no message. */
+    private Object holdUntil(long time, Object offerResult) {
+        long id = state.zxid();
+        if (offerResult.equals(id)) {
+            queues.setStatus(id, Message.Status.DELAYED);
+            times.put(id, time);
+            pending.add(new Due(time, id));
+        }
+        return offerResult;
+    }
+
+    void forget(long id) {
+        Long time = times.remove(id);
+        if (time != null) {
+            pending.remove(new Due(time, id));
+        }
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        pending.clear();
+        times.rows().forEach(row -> pending.add(new Due(row.value(), row.key())));
+    }
+}

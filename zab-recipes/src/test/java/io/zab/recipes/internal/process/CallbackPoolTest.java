@@ -1,0 +1,55 @@
+package io.zab.recipes.internal.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The test acts as the timer thread. */
+@Timeout(60)
+class CallbackPoolTest {
+    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final CallbackPool pool = new CallbackPool(null, failure -> {}, wakeUps::incrementAndGet);
+    private long ahead;
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private long check() {
+        ahead += CallbackPool.STALL_NANOS;
+        return pool.growIfStalled(System.nanoTime() + ahead);
+    }
+
+    @Test
+    void onlyTheFirstCallbackAfterAnIdleIntervalWakesTheTimer() throws Exception {
+        assertThat(check()).isEqualTo(Long.MAX_VALUE);
+        for (Executor executor : new Executor[] {pool::execute, pool.stageExecutor()::execute}) {
+            for (int i = 0; i < 3; i++) {
+                CompletableFuture.runAsync(() -> {}, executor).get();
+                assertThat(check()).isEqualTo(CallbackPool.STALL_NANOS);
+            }
+            assertThat(check()).isEqualTo(Long.MAX_VALUE);
+            assertThat(wakeUps.getAndSet(0)).isOne();
+        }
+    }
+
+    @Test
+    void timerKeepsCheckingUntilACallbackBehindBlockedOnesHasAThread() throws Exception {
+        CompletableFuture<Boolean> last = new CompletableFuture<>();
+        for (int i = 0; i < 20; i++) {
+            pool.execute(last::join);
+        }
+        pool.execute(() -> last.complete(true));
+        while (check() != Long.MAX_VALUE && !Thread.currentThread().isInterrupted()) {
+            Thread.yield();
+        }
+        assertThat(pool.backlog()).isZero();
+        assertThat(last.get()).isTrue();
+    }
+}
