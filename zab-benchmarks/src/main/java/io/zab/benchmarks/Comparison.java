@@ -5,9 +5,8 @@ package io.zab.benchmarks;
  *
  * @param first zab, or the smaller size
  * @param second Curator, the bare log, or the larger size
- * @param target the ratio of the first rate to the second that zab aims for
  */
-record Comparison(Kind kind, String label, Variant first, Variant second, double target) {
+record Comparison(Kind kind, String label, Variant first, Variant second) {
     enum Kind {
         /** zab against Curator, under load. */
         THROUGHPUT,
@@ -26,10 +25,6 @@ record Comparison(Kind kind, String label, Variant first, Variant second, double
     }
 
     Comparison withKind(Kind other) {
-        return new Comparison(other, label, first, second, target);
-    }
-
-    Comparison withTarget(double other) {
-        return new Comparison(kind, label, first, second, other);
+        return new Comparison(other, label, first, second);
     }
 }

@@ -35,8 +35,7 @@ import picocli.CommandLine.Option;
         },
         showDefaultValues = true,
         sortOptions = false,
-        footer =
-                "%nThe exit status is 1 if a measurement or one of its checks fails. A missed target is not a failure.")
+        footer = "%nThe exit status is 1 if a measurement or one of its checks fails.")
 public final class Main implements Callable<Integer> {
     @Option(
             names = "--rows",

@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 
 /** Formats results as Markdown tables. Each figure is the median of the repetitions. */
 final class Report {
-    private final MarkdownTable speed = table("Operation", "zab", "Curator", "Ratio (range) | Target | Met");
-    private final MarkdownTable overhead = table("Operation", "Recipe", "Bare log", "Share (range) | Target | Met");
-    private final MarkdownTable scaling = table("Operation and sizes", "Small", "Large", "Cost ratio (range) | Target");
+    private final MarkdownTable speed = table("Operation", "zab", "Curator", "Ratio (range)");
+    private final MarkdownTable overhead = table("Operation", "Recipe", "Bare log", "Share (range)");
+    private final MarkdownTable scaling = table("Operation and sizes", "Small", "Large", "Cost ratio (range)");
 
-    private static MarkdownTable table(String label, String first, String second, String verdict) {
+    private static MarkdownTable table(String label, String first, String second, String ratio) {
         String figures = ", per second | p50, ms | p99, ms";
-        return new MarkdownTable(1, String.join(" | ", label, first + figures, second + figures, verdict));
+        return new MarkdownTable(1, String.join(" | ", label, first + figures, second + figures, ratio));
     }
 
     /**
@@ -31,17 +31,8 @@ final class Report {
         }
         Comparison.Kind kind = comparison.kind();
         String line = String.join(" | ", comparison.label(), cells(kind, first), cells(kind, second));
-        MarkdownTable table = kind == Comparison.Kind.OVERHEAD ? overhead : speed;
-        String target = number(comparison.target());
-        if (kind.isScaling()) {
-            String bound = comparison.target() > 1 ? "at most " : "about ";
-            scaling.add(line, ratioWithRange(first, second), bound + target);
-        } else if (first.isEmpty() || second.isEmpty()) {
-            table.add(line, "-", target, "-");
-        } else {
-            String met = ratio(first, second) >= comparison.target() ? "yes" : "no";
-            table.add(line, ratioWithRange(first, second), target, met);
-        }
+        MarkdownTable table = kind.isScaling() ? scaling : kind == Comparison.Kind.OVERHEAD ? overhead : speed;
+        table.add(line, first.isEmpty() || second.isEmpty() ? "-" : ratioWithRange(first, second));
     }
 
     private static double ratio(List<Sample> first, List<Sample> second) {

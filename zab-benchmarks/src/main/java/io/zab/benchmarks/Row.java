@@ -19,7 +19,7 @@ import io.zab.benchmarks.workload.WorkItems;
 import java.util.List;
 import java.util.Locale;
 
-/** The benchmarks that the command line can select, with their parameters and targets. */
+/** The benchmarks that the command line can select, with their parameters. */
 enum Row {
     LOCK,
     FOLLOWER,
@@ -52,27 +52,24 @@ enum Row {
 
     List<Comparison> comparisons() {
         return switch (this) {
-            case LOCK -> List.of(againstCurator("Uncontended lock and unlock", 1.5, Locks::uncontended));
-            case FOLLOWER -> List.of(againstCurator("Lock and unlock at a follower", 1.5, Locks::atFollower));
+            case LOCK -> List.of(againstCurator("Uncontended lock and unlock", Locks::uncontended));
+            case FOLLOWER -> List.of(againstCurator("Lock and unlock at a follower", Locks::atFollower));
             case CONTENDED ->
                 List.of(againstCurator(
-                        "One lock, 16 contenders", 3, (cluster, timing) -> Locks.contended(cluster, 16, timing)));
+                        "One lock, 16 contenders", (cluster, timing) -> Locks.contended(cluster, 16, timing)));
             case LOCKS ->
                 List.of(againstCurator(
-                        "256 independent locks", 8, (cluster, timing) -> Locks.independent(cluster, 256, timing)));
+                        "256 independent locks", (cluster, timing) -> Locks.independent(cluster, 256, timing)));
             case QUEUE -> List.of(queue("three nodes", Cluster.NODES), queue("one node", 1));
             case CONFIG -> puts();
             case KILL -> kills();
             case CLIENT ->
                 List.of(
-                        throughClients("Uncontended lock and unlock", 1.2, Locks::uncontended),
+                        throughClients("Uncontended lock and unlock", Locks::uncontended),
                         throughClients(
-                                "One lock, 16 contenders",
-                                1.5,
-                                (cluster, timing) -> Locks.contended(cluster, 16, timing)),
+                                "One lock, 16 contenders", (cluster, timing) -> Locks.contended(cluster, 16, timing)),
                         throughClients(
                                 "Queue offer, take, ack, 1 KiB, 64 in flight",
-                                8,
                                 (cluster, timing) -> Messages.measure(cluster, 64, Cluster.NODES, KIB, timing)));
             case REPLICA -> List.of(replicaLock());
             case JOIN -> joins();
@@ -93,12 +90,11 @@ enum Row {
             case MOVES -> List.of(scaling("Move a work item", "items", 1_000, 10_000, WorkItems::move));
             case WATCHES ->
                 List.of(scaling(
-                                "Configuration put",
-                                "idle watches per node",
-                                2_000,
-                                20_000,
-                                (cluster, size, timing) -> IdleWatches.measure(cluster, size, 256, KIB, timing))
-                        .withTarget(1.5));
+                        "Configuration put",
+                        "idle watches per node",
+                        2_000,
+                        20_000,
+                        (cluster, size, timing) -> IdleWatches.measure(cluster, size, 256, KIB, timing)));
             case DELAYS ->
                 List.of(scaling("Slowest read", "delays due together", 40_000, 400_000, DueDelays::measure)
                         .withKind(Comparison.Kind.SCALING_EVENT));
@@ -108,7 +104,6 @@ enum Row {
     private static Comparison queue(String where, int consumerNodes) {
         return againstCurator(
                 "Queue offer, take, ack, 1 KiB, 64 in flight, consumers on " + where,
-                10,
                 (cluster, timing) -> Messages.measure(cluster, 64, consumerNodes, KIB, timing));
     }
 
@@ -116,14 +111,13 @@ enum Row {
         int inFlight = 256;
         Comparison put = againstCurator(
                 "Configuration put, 1 KiB, 256 in flight",
-                7,
                 (cluster, timing) -> Puts.measure(cluster, inFlight, KIB, timing));
         Variant log = new Variant(RecipeSystem.ZAB, "bare log", (directory, timing) -> {
             try (LogCluster cluster = LogCluster.start(directory)) {
                 return Proposals.measure(cluster, inFlight, KIB, timing);
             }
         });
-        return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log, 0.5));
+        return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log));
     }
 
     private static Comparison replicaLock() {
@@ -131,8 +125,7 @@ enum Row {
                 Comparison.Kind.THROUGHPUT,
                 "Uncontended lock and unlock on a replica",
                 new Variant(RecipeSystem.ZAB, "zab", Replicas::lock),
-                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, Locks::uncontended),
-                1);
+                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, Locks::uncontended));
     }
 
     private static List<Comparison> joins() {
@@ -142,8 +135,8 @@ enum Row {
         Variant large = new Variant(RecipeSystem.ZAB, "100 MB", (directory, timing) -> Replicas.join(directory, 100));
         Comparison.Kind kind = Comparison.Kind.SCALING_EVENT;
         return List.of(
-                new Comparison(kind, "Start with 10 MB: a standalone node and a new replica", standalone, small, 2),
-                new Comparison(kind, "Start a new replica: 10 and 100 MB", small, large, 10));
+                new Comparison(kind, "Start with 10 MB: a standalone node and a new replica", standalone, small),
+                new Comparison(kind, "Start a new replica: 10 and 100 MB", small, large));
     }
 
     private static List<Comparison> kills() {
@@ -152,26 +145,24 @@ enum Row {
         Variant leader = new Variant(RecipeSystem.ZAB, "zab", (directory, timing) -> Kills.zab(directory, true));
         String label = "`kill -9` until the next holder, zab's holder is ";
         return List.of(
-                new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator, 10),
-                new Comparison(Comparison.Kind.EVENT, label + "the leader", leader, curator, 10));
+                new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator),
+                new Comparison(Comparison.Kind.EVENT, label + "the leader", leader, curator));
     }
 
-    private static Comparison againstCurator(String label, double target, Workload workload) {
+    private static Comparison againstCurator(String label, Workload workload) {
         return new Comparison(
                 Comparison.Kind.THROUGHPUT,
                 label,
                 on(RecipeSystem.ZAB, "zab", ZabCluster::start, workload),
-                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload),
-                target);
+                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload));
     }
 
-    private static Comparison throughClients(String label, double target, Workload workload) {
+    private static Comparison throughClients(String label, Workload workload) {
         return new Comparison(
                 Comparison.Kind.THROUGHPUT,
                 label + ", through clients",
                 on(RecipeSystem.ZAB, "zab", ZabCluster::startWithClients, workload),
-                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload),
-                target);
+                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload));
     }
 
     private static Variant on(RecipeSystem system, String name, Cluster.Factory factory, Workload workload) {
@@ -184,7 +175,7 @@ enum Row {
 
     private static Comparison scaling(String operation, String unit, int small, int large, SizedWorkload workload) {
         String label = String.format(Locale.ROOT, "%s: %,d and %,d %s", operation, small, large, unit);
-        return new Comparison(Comparison.Kind.SCALING, label, sized(small, workload), sized(large, workload), 1);
+        return new Comparison(Comparison.Kind.SCALING, label, sized(small, workload), sized(large, workload));
     }
 
     private static Variant sized(int size, SizedWorkload workload) {

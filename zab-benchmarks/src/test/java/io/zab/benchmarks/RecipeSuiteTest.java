@@ -31,15 +31,14 @@ class RecipeSuiteTest {
     void warmsUpEachSystemFullyOnceAndMeasuresASharedVariantOnce() throws Exception {
         Variant put = variant(RecipeSystem.ZAB, "put", 90);
         List<Comparison> row = List.of(
-                new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(RecipeSystem.CURATOR, "Curator", 10), 8),
-                new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(RecipeSystem.ZAB, "log", 100), 0.8));
+                new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(RecipeSystem.CURATOR, "Curator", 10)),
+                new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(RecipeSystem.ZAB, "log", 100)));
 
         suite(List.of(RecipeSystem.values()), TIMING, 2).run(row, report);
 
         assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "Curator 4", "log 4", "put 4");
         assertThat(report.markdown())
-                .containsSubsequence(
-                        "Curator", "| 9.00 (9.00 to 9.00) | 8 |", "Bare log", "| 0.90 (0.90 to 0.90) | 0.8 | yes |");
+                .containsSubsequence("Curator", "| 9.00 (9.00 to 9.00) |\n", "Bare log", "| 0.90 (0.90 to 0.90) |\n");
     }
 
     @Test
@@ -48,8 +47,7 @@ class RecipeSuiteTest {
                 Comparison.Kind.SCALING,
                 "Put",
                 variant(RecipeSystem.ZAB, "small", 1),
-                variant(RecipeSystem.ZAB, "large", 1),
-                1);
+                variant(RecipeSystem.ZAB, "large", 1));
 
         suite(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
 
@@ -70,7 +68,7 @@ class RecipeSuiteTest {
                 .run(Row.CONFIG.comparisons(), report);
 
         assertThat(report.markdown())
-                .contains("| - | - | - | - | 7 | - |", "Bare log")
+                .contains("| - | - | - | - |\n", "Bare log")
                 .containsPattern("\\) \\| 0\\.5 \\| (yes|no) \\|");
     }
 

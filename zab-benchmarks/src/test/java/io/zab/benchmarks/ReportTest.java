@@ -10,13 +10,13 @@ class ReportTest {
     private final Report report = new Report();
 
     @Test
-    void comparesMedianRatesWithTheTarget() {
+    void comparesMedianRates() {
         report.add(
                 Row.CONTENDED.comparisons().get(0),
                 List.of(new Sample(9_000, 1e6, 4e6), new Sample(2_000, 3e6, 5e6), new Sample(2_500, 2e6, 9e6)),
                 List.of(new Sample(1_000, 7e6, 8e6), new Sample(1_000, 7e6, 8e6), new Sample(500, 7e6, 8e6)));
 
-        assertThat(report.markdown()).contains("| 2,500 | 2 | 5 | 1,000 | 7 | 8 | 2.50 (2.00 to 9.00) | 3 | no |");
+        assertThat(report.markdown()).contains("| 2,500 | 2 | 5 | 1,000 | 7 | 8 | 2.50 (2.00 to 9.00) |\n");
     }
 
     @Test
@@ -26,8 +26,7 @@ class ReportTest {
                 List.of(Sample.once(100_000_000), Sample.once(400_000_000), Sample.once(200_000_000)),
                 List.of(Sample.once(4_000_000_000L), Sample.once(4_000_000_000L), Sample.once(4_000_000_000L)));
 
-        assertThat(report.markdown())
-                .contains("| - | 200 | 400 | - | 4,000 | 4,000 | 20.00 (10.00 to 40.00) | 10 | yes |");
+        assertThat(report.markdown()).contains("| - | 200 | 400 | - | 4,000 | 4,000 | 20.00 (10.00 to 40.00) |\n");
     }
 
     @Test
@@ -36,7 +35,7 @@ class ReportTest {
                 Row.DELAYS.comparisons().get(0), List.of(Sample.once(100_000_000)), List.of(Sample.once(200_000_000)));
 
         assertThat(report.markdown())
-                .contains("| - | 100 | 100 | - | 200 | 200 | 2.00 (2.00 to 2.00) | about 1 |")
+                .contains("| - | 100 | 100 | - | 200 | 200 | 2.00 (2.00 to 2.00) |\n")
                 .doesNotContain("Curator");
     }
 
@@ -47,8 +46,6 @@ class ReportTest {
                 List.of(new Sample(300, 1e6, 1e6)),
                 List.of(new Sample(100, 1e6, 1e6)));
 
-        assertThat(report.markdown())
-                .contains("| 3.00 (3.00 to 3.00) | about 1 |")
-                .doesNotContain("Curator");
+        assertThat(report.markdown()).contains("| 3.00 (3.00 to 3.00) |\n").doesNotContain("Curator");
     }
 }
