@@ -12,6 +12,7 @@ from mkdocs.utils import get_relative_url
 
 ROOT = Path(__file__).resolve().parent.parent
 LINK = re.compile(r"\[([^\]]*)\]\(([^)#:\s]+)(#[^)\s]*)?\)")
+SETTINGS = re.compile(r"^\| Property \| Builder \| Flag \| Default \| Meaning \|\n.*\n((?:\|.*\n)+)", re.MULTILINE)
 JAVADOC = {folder.parents[2].name: folder for folder in sorted(ROOT.glob("zab-*/target/reports/apidocs"))}
 
 # The present address of each page that was merged or moved.
@@ -112,7 +113,18 @@ def on_page_markdown(markdown, page, config, files):
         path = next((path for path in files.src_uris if path.endswith(f"/{mention[1]}.html") and "class-use" not in path), None)
         return f"[{mention[0]}]({get_relative_url(path, here)})" if path else mention[0]
 
-    return indent_lists(re.sub(r"Javadoc\s+of\s+`(\w+)`", link_javadoc, LINK.sub(link_file, markdown)))
+    markdown = re.sub(r"Javadoc\s+of\s+`(\w+)`", link_javadoc, LINK.sub(link_file, markdown))
+    return indent_lists(SETTINGS.sub(stack_names, markdown))
+
+
+def stack_names(table):
+    """Puts a setting's builder method and flag under its property, which leaves more width for its meaning."""
+    rows = []
+    for row in table[1].splitlines():
+        *names, rest = row[1:].split("|", 3)
+        rows.append("| " + "<br>".join(name.strip() for name in names if name.strip()) + " |" + rest)
+    header = ["| Property, builder method and flag | Default | Meaning |", "|---|---|---|"]
+    return "\n".join(['<div class="settings"></div>', "", *header, *rows, ""])
 
 
 def indent_lists(markdown):
