@@ -68,6 +68,8 @@ def on_files(files, config):
                 pending += links(path, (ROOT / path).read_text("utf-8"))
 
     for old, new in MOVED.items():
+        if re.sub(r"\.html.*", ".md", new) not in files.src_uris:
+            raise PluginError(f"{old} redirects to {new}, which is not a page. Correct MOVED in site/hooks.py.")
         files.append(File.generated(config, old, content=REDIRECT.format(get_relative_url(new, old))))
     for sample in ROOT.glob("samples/*/pom.xml"):
         files.append(File.generated(config, f"samples/{sample.parent.name}.zip", content=zip_project(sample.parent)))
