@@ -23,6 +23,9 @@ final class Resizer {
     /** How long after its start a node gives the others to connect, before it reports them as missing. */
     private static final long CONNECT_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** How long after its restart a removed node is ready, so that a rollout of the full list can reach the voters. */
+    private static final long ROLLOUT_NANOS = Duration.ofMinutes(10).toNanos();
+
     /** A restart or an election can cause a few refusals in a row. */
     private static final int REFUSALS_TOLERATED = 5;
 
@@ -36,6 +39,10 @@ final class Resizer {
     /** The list with which half of the voters or fewer are removing this node. */
     private @Nullable Set<PeerId> shortList;
 
+    /** Whether this process has seen its removal. */
+    private boolean sawRemoval;
+
+    private boolean warnedOfRemoval;
     private long nowNanos;
     private @Nullable Long startNanos;
     private @Nullable Long attemptNanos;
@@ -71,13 +78,13 @@ final class Resizer {
 
     /** @param ready whether the node has caught up; before that, it passes through old configurations */
     void update(PeerMembers members, boolean ready, long now) {
-        if (history.state() == State.SETTLED) {
-            checkRemoval(members, ready);
-            return;
-        }
         nowNanos = now;
         long started = startNanos == null ? now : startNanos;
         startNanos = started;
+        if (history.state() == State.SETTLED) {
+            checkRemoval(members, ready, now - started < ROLLOUT_NANOS);
+            return;
+        }
         boolean changing = !members.pendingVoters().isEmpty();
         if (changing && ready) {
             return;
@@ -118,21 +125,24 @@ final class Resizer {
     }
 
     /** An outdated list looks like an intended edit. But after an intended one, the operator stops the removed nodes (rule C10). */
-    private void checkRemoval(PeerMembers members, boolean ready) {
+    private void checkRemoval(PeerMembers members, boolean ready, boolean justStarted) {
         boolean current = ready && members.pendingVoters().isEmpty();
         if (current && members.voters().equals(shortList)) {
             shortList = null;
+            sawRemoval = true;
             effects.storeList(history.markRemoved(members.voters()));
         } else if (current && history.removedBy() != null && members.voters().contains(self)) {
             effects.storeList(history.settle());
             problem = null;
         }
-        if (history.removedBy() != null && problem == null) {
+        boolean unready = sawRemoval || !justStarted;
+        if (history.removedBy() != null && problem == null && (unready || !warnedOfRemoval)) {
             String text = "this node no longer votes, because peers " + history.removedBy()
                     + " started with only themselves in peers(...). If that was intended, stop this node."
                     + " Otherwise restart them with the list " + listed + ", or add this node with a voter change";
             effects.warn(text);
-            problem = text;
+            warnedOfRemoval = true;
+            problem = unready ? text : null;
         }
     }
 

@@ -88,7 +88,7 @@ class ResizerTest extends IgnoredEffects {
     }
 
     @Test
-    void nodeThatAShortListRemovedIsUnreadyAcrossRestartsUntilItVotesAgain() {
+    void nodeThatAShortListRemovedIsUnreadyUntilItVotesAgainExceptDuringARollout() {
         start(THREE, THREE);
         link(2, ids(2), true);
         run(THREE, 1);
@@ -97,6 +97,8 @@ class ResizerTest extends IgnoredEffects {
         run(ids(2), 1);
         assertThat(resizer.problem()).contains("no longer votes", "peers [2]");
         start(THREE, ids(2));
+        run(ids(2), 600);
+        assertThat(resizer.problem()).isNull();
         run(ids(2), 1);
         assertThat(resizer.problem()).contains("no longer votes");
 
