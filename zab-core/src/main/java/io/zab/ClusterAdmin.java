@@ -132,7 +132,8 @@ public interface ClusterAdmin {
     /**
      * Returns the latest comparison of the replicas since this node started, or null. The nodes compare by themselves
      * after a voter has restarted or received a snapshot, about as often as they take snapshots, and at most once a minute for new
-     * observers. The last two wait at least 100 times as long as hashing the state took.
+     * observers. The last two wait at least 100 times as long as hashing the state took. The comparison at a start covers only the
+     * {@linkplain StateDigest#of own digests} of the voters and the new node; a full one follows a minute or more later.
      */
     default @Nullable ReplicaComparison lastComparison() {
         return null;

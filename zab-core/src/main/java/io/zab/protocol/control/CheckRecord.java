@@ -14,19 +14,25 @@ public sealed interface CheckRecord extends Announcement {
     /** Older versions read a mount's name that is longer than the record, and ignore the record. */
     int MAGIC = -1;
 
-    /** Asks all nodes to start no snapshot for a while, and to reply. */
-    record Prepare() implements CheckRecord {}
+    /**
+     * Asks the nodes to start no snapshot for a while, and to reply.
+     *
+     * @param atStart as in {@link Compare}
+     */
+    record Prepare(boolean atStart) implements CheckRecord {}
 
     /** Replies to a {@link Prepare}. A busy node is still writing a view. */
     record Prepared(Zxid prepare, boolean busy) implements CheckRecord {}
 
     /**
-     * Makes all nodes hash their states after this batch, unless a comparison has begun since {@code prepare}.
+     * Makes the nodes hash their states after this batch, unless a comparison has begun since {@code prepare}.
      *
      * @param confirming whether state machines with their own digests also hash their snapshots
      * @param forced whether diverged nodes have a say, because an operator has forced a repair
+     * @param atStart whether only voters and starting nodes take part, and only with own digests (rule C11); a trailing byte,
+     *     present only if true. Versions up to 0.5.0 take part with all their digests
      */
-    record Compare(Zxid prepare, boolean confirming, boolean forced) implements CheckRecord {}
+    record Compare(Zxid prepare, boolean confirming, boolean forced, boolean atStart) implements CheckRecord {}
 
     /**
      * One node's digest of one state machine.
@@ -61,8 +67,8 @@ public sealed interface CheckRecord extends Announcement {
     @Override
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(512).putInt(MAGIC);
-        if (this instanceof Prepare) {
-            out.put((byte) 1);
+        if (this instanceof Prepare it) {
+            putTrailingBit(out.put((byte) 1), it.atStart);
         } else if (this instanceof Prepared it) {
             out.put((byte) 2).putLong(it.prepare.value()).put(bit(it.busy));
         } else if (this instanceof Compare it) {
@@ -70,15 +76,14 @@ public sealed interface CheckRecord extends Announcement {
                     .putLong(it.prepare.value())
                     .put(bit(it.confirming))
                     .put(bit(it.forced));
+            putTrailingBit(out, it.atStart);
         } else if (this instanceof Digest it) {
             putText(out.put((byte) 4).putLong(it.position.value()).putInt(it.id), it.mount);
             out.putInt(it.version).putLong(it.code).putLong(it.hash);
             out.putLong(it.snapshotHash).putLong(it.agreed.value());
         } else if (this instanceof Reported it) {
             out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
-            if (it.starting) {
-                out.put(bit(true));
-            }
+            putTrailingBit(out, it.starting);
         } else if (this instanceof Repair it) {
             out.put((byte) 6).putInt(it.node.value()).putInt(it.source.value()).putLong(it.timeoutNanos);
         } else if (this instanceof Repaired it) {
@@ -94,9 +99,9 @@ public sealed interface CheckRecord extends Announcement {
         ByteBuffer in = payload.slice();
         try {
             return switch (in.getInt() == MAGIC ? in.get() : 0) {
-                case 1 -> new Prepare();
+                case 1 -> new Prepare(trailingBit(in));
                 case 2 -> new Prepared(zxid(in), in.get() != 0);
-                case 3 -> new Compare(zxid(in), in.get() != 0, in.get() != 0);
+                case 3 -> new Compare(zxid(in), in.get() != 0, in.get() != 0, trailingBit(in));
                 case 4 ->
                     new Digest(
                             zxid(in),
@@ -107,7 +112,7 @@ public sealed interface CheckRecord extends Announcement {
                             in.getLong(),
                             in.getLong(),
                             zxid(in));
-                case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, in.hasRemaining() && in.get() != 0);
+                case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, trailingBit(in));
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));
                 case 20 -> new TakeSnapshot();
@@ -120,6 +125,16 @@ public sealed interface CheckRecord extends Announcement {
 
     private static byte bit(boolean value) {
         return (byte) (value ? 1 : 0);
+    }
+
+    private static void putTrailingBit(ByteBuffer out, boolean value) {
+        if (value) {
+            out.put(bit(true));
+        }
+    }
+
+    private static boolean trailingBit(ByteBuffer in) {
+        return in.hasRemaining() && in.get() != 0;
     }
 
     private static Zxid zxid(ByteBuffer in) {

@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.ReplicaComparison.Difference;
 import io.zab.Zxid;
+import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class Comparison {
     final Zxid position;
     final boolean confirming;
     final boolean forced;
+    final boolean atStart;
     private final Set<PeerId> voters;
     private final Map<Subject, Map<PeerId, Digest>> digests = new LinkedHashMap<>();
     private final Map<PeerId, Reported> reports = new TreeMap<>();
@@ -35,17 +37,20 @@ final class Comparison {
     /** The last earlier position at which a replica agreed with a majority, or with all others. */
     private final Map<Replica, Zxid> agreed = new LinkedHashMap<>();
 
-    Comparison(Zxid position, boolean confirming, boolean forced, Set<PeerId> voters) {
+    Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
         this.position = position;
-        this.confirming = confirming;
-        this.forced = forced;
+        this.confirming = compare.confirming();
+        this.forced = compare.forced();
+        this.atStart = compare.atStart();
         this.voters = voters;
     }
 
-    Comparison next(Zxid at, boolean confirms, boolean forces, Set<PeerId> nextVoters) {
-        Comparison next = new Comparison(at, confirms, forces, nextVoters);
+    Comparison next(Zxid at, Compare compare, Set<PeerId> nextVoters) {
+        Comparison next = new Comparison(at, compare, nextVoters);
         next.agreed.putAll(agreed);
-        next.agreed.keySet().removeIf(replica -> !nextVoters.contains(replica.node) && !hasReported(replica.node));
+        next.agreed
+                .keySet()
+                .removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
         digests.forEach((subject, all) -> {
             for (List<PeerId> side : sides(all)) {
                 if (isMajority(side.stream().filter(this::isInService))
@@ -113,13 +118,23 @@ final class Comparison {
                 checked.removeAll(all.keySet());
             }
         });
-        List<PeerId> unchecked = Stream.of(voters, observers, reports.keySet())
+        List<PeerId> unchecked = Stream.of(
+                        voters, atStart ? Collections.<PeerId>emptySet() : observers, reports.keySet())
                 .flatMap(Set::stream)
                 .filter(node -> !checked.contains(node))
                 .distinct()
                 .sorted()
                 .toList();
         return new ReplicaComparison(position, List.copyOf(checked), unchecked, differences);
+    }
+
+    /** Returns whether this comparison leaves out the state machine or an observer of an earlier difference. */
+    boolean omits(Difference earlier, Set<PeerId> observers) {
+        return atStart
+                && (!earlier.ownDigest()
+                        || earlier.sides().stream()
+                                .flatMap(List::stream)
+                                .anyMatch(node -> observers.contains(node) && !hasReported(node)));
     }
 
     private boolean isMostCommonVersion(Subject subject) {
@@ -159,6 +174,7 @@ final class Comparison {
                                 .filter(other -> contradicts(all, node, other)))));
     }
 
+    /** Returns whether the serving voters share a digest that contradicts the starting node's. */
     private boolean isDisputed(PeerId node) {
         Reported report = reports.get(node);
         return report != null
@@ -166,7 +182,9 @@ final class Comparison {
                 && ownDigests(node).anyMatch(all -> {
                     List<PeerId> serving =
                             all.keySet().stream().filter(this::isServingVoter).toList();
-                    return !serving.isEmpty() && serving.stream().allMatch(other -> contradicts(all, node, other));
+                    return sides(all).stream().anyMatch(side -> side.containsAll(serving))
+                            && !serving.isEmpty()
+                            && serving.stream().allMatch(other -> contradicts(all, node, other));
                 });
     }
 

@@ -36,7 +36,7 @@ public final class ReplicaControl {
     private enum Phase {
         /** The node replays the records from before its start, and acts on none of them. */
         REPLAYING,
-        /** The node acts on new records, but the current comparison is about an earlier state. */
+        /** The node acts on new records, but the current comparison is about an earlier state or other nodes. */
         CAUGHT_UP,
         /** The node takes part in the current comparison. */
         COMPARING
@@ -52,12 +52,14 @@ public final class ReplicaControl {
     private final Set<PeerId> awaited = new TreeSet<>();
     private Standing standing;
     private volatile Phase phase = Phase.REPLAYING;
-    private Comparison current = new Comparison(Zxid.NONE, false, false, Collections.emptySet());
+    private Comparison current =
+            new Comparison(Zxid.NONE, new Compare(Zxid.NONE, false, false, false), Collections.emptySet());
     private long beganNanos;
     private boolean unpublished;
 
     // The last published comparison.
     private volatile @Nullable ReplicaComparison latest;
+    private @Nullable ReplicaComparison latestFull;
     private Map<PeerId, Verdict> verdicts = Collections.emptyMap();
     private Zxid lastForced = Zxid.NONE;
 
@@ -91,11 +93,12 @@ public final class ReplicaControl {
     }
 
     /** Reports a peer's registration record, and whether the cluster had data by then. */
-    public synchronized void registered(PeerId peer, boolean hasData, PeerMembers members) {
+    public synchronized void registered(PeerId peer, boolean hasData, PeerMembers members, long now) {
         awaited.remove(peer);
         prepared.remove(peer);
         if (!isReplaying() && hasData && !members.voters().contains(peer)) {
-            schedule.onObserverJoined();
+            schedule.onObserverJoined(now);
+            start.onObserverJoined();
         }
     }
 
@@ -119,17 +122,23 @@ public final class ReplicaControl {
     }
 
     public synchronized void snapshotIntervalPassed() {
-        schedule.onSnapshotInterval();
+        if (!isReplaying()) {
+            schedule.onSnapshotInterval();
+        }
     }
 
     public synchronized void hashed(long elapsedNanos) {
-        schedule.onHashed(elapsedNanos);
+        schedule.onHashed(elapsedNanos, current.atStart);
     }
 
     /** Reports a record of the batch that ends at {@code position}, once that batch is applied. */
     public synchronized void applied(PeerId from, CheckRecord record, Zxid position, PeerMembers members, long now) {
-        if (record instanceof Prepare && !isReplaying()) {
-            schedule.postpone(now);
+        if (record instanceof Prepare prepare && !isReplaying() && takesPart(prepare.atStart(), members)) {
+            if (prepare.atStart()) {
+                schedule.onStart(now);
+            } else {
+                schedule.postpone(now);
+            }
             start.onPrepare(position);
             effects.prepare(position);
         } else if (record instanceof Prepared reply) {
@@ -147,21 +156,29 @@ public final class ReplicaControl {
         }
     }
 
+    private boolean takesPart(boolean atStart, PeerMembers members) {
+        return !atStart || standing.isStarting() || members.voters().contains(self);
+    }
+
     private void begin(Compare compare, Zxid position, PeerMembers members, long now) {
         if (unpublished) {
             publish(members);
         }
-        current = current.next(position, compare.confirming(), compare.forced(), members.voters());
+        current = current.next(position, compare, members.voters());
         beganNanos = now;
         prepared.values().removeIf(reply -> reply.prepare().isBefore(compare.prepare()));
         awaited.clear();
         awaited.addAll(prepared.keySet());
-        schedule.onComparison();
-        if (!isReplaying()) {
+        awaited.removeIf(node -> compare.atStart() && !members.voters().contains(node) && !node.equals(self));
+        if (isReplaying()) {
+            return;
+        }
+        phase = Phase.CAUGHT_UP;
+        if (takesPart(compare.atStart(), members)) {
             phase = Phase.COMPARING;
+            schedule.onComparison(compare.atStart());
             start.onComparison();
-            effects.report(
-                    position, compare.confirming(), compare.forced() && isSuspended() ? Standing.SERVING : standing);
+            effects.report(position, compare, compare.forced() && isSuspended() ? Standing.SERVING : standing);
         }
     }
 
@@ -265,8 +282,16 @@ public final class ReplicaControl {
     private void publish(PeerMembers members) {
         unpublished = false;
         ReplicaComparison result = current.result(members.observers());
+        if (latest != null
+                && result.differences().isEmpty()
+                && latest.differences().stream().anyMatch(earlier -> current.omits(earlier, members.observers()))) {
+            return;
+        }
         effects.compared(latest, result);
-        verdicts = current.verdicts();
+        if (!current.atStart) {
+            verdicts = current.verdicts();
+            latestFull = result;
+        }
         if (current.forced && awaited.stream().allMatch(current::hasReported)) {
             lastForced = current.position;
         }
@@ -303,6 +328,16 @@ public final class ReplicaControl {
 
     public @Nullable ReplicaComparison latest() {
         return latest;
+    }
+
+    /** Returns the first result after the position that no start has narrowed, or null. */
+    public synchronized @Nullable ReplicaComparison fullResultAfter(Zxid position) {
+        return latestFull != null && latestFull.position().isAfter(position) ? latestFull : null;
+    }
+
+    /** Returns whether the current comparison is that of a start, and began after the position. */
+    public synchronized boolean isStartComparedAfter(Zxid position) {
+        return current.atStart && current.position.isAfter(position);
     }
 
     public synchronized boolean needsConfirmation() {

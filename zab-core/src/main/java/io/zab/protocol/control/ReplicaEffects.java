@@ -15,7 +15,7 @@ public interface ReplicaEffects {
      *
      * @param standing what the report must state
      */
-    void report(Zxid position, boolean confirming, Standing standing);
+    void report(Zxid position, CheckRecord.Compare compare, Standing standing);
 
     /** Proposes a record, which may be lost. Any thread. */
     void propose(CheckRecord record);

@@ -11,7 +11,7 @@ final class Schedule {
 
     private boolean urgent;
     private boolean changed;
-    private boolean observerJoined;
+    private boolean joined;
     private long activeAt;
     private long hashNanos;
 
@@ -28,8 +28,19 @@ final class Schedule {
         changed = true;
     }
 
-    void onObserverJoined() {
-        observerJoined = true;
+    /** Reports a new observer. The pause begins again, so that no routine comparison delays its start. */
+    void onObserverJoined(long now) {
+        if (!joined) {
+            onStart(now);
+        }
+    }
+
+    /** Reports that a node compares at its start. A full comparison follows the last start, unless the state needs one sooner. */
+    void onStart(long now) {
+        joined = true;
+        if (!changed) {
+            postpone(now);
+        }
     }
 
     /** Some node is starting a comparison, or this node cannot. */
@@ -37,14 +48,14 @@ final class Schedule {
         activeAt = now;
     }
 
-    void onComparison() {
+    void onComparison(boolean atStart) {
         urgent = false;
-        changed = false;
-        observerJoined = false;
+        changed &= atStart;
+        joined = atStart;
     }
 
-    void onHashed(long nanos) {
-        hashNanos = nanos;
+    void onHashed(long nanos, boolean atStart) {
+        hashNanos = atStart ? Math.max(hashNanos, nanos) : nanos;
     }
 
     /** Returns whether a disputed node compares again. A missing voter may have reconnected without a restart. */
@@ -58,6 +69,6 @@ final class Schedule {
             return now - activeAt >= 2 * SECOND;
         }
         long pause = Math.max((changed ? 5 : 60) * SECOND, PAUSE_FACTOR * hashNanos);
-        return rank >= 0 && (changed || observerJoined) && now - activeAt >= pause + rank * SECOND;
+        return rank >= 0 && (changed || joined) && now - activeAt >= pause + rank * SECOND;
     }
 }

@@ -20,6 +20,11 @@ final class StartCheck {
     /** How long to wait for the nodes that the decision does not need. */
     private static final long GRACE = Duration.ofMillis(150).toNanos();
 
+    /** A new observer compares once none has joined for this long, so that the voters hash once for all of them (rule C11). */
+    private static final long GATHER = Duration.ofMillis(300).toNanos();
+
+    private static final long GATHER_MAX = Duration.ofSeconds(2).toNanos();
+
     private final PeerId self;
     private final Function<PeerId, @Nullable Standing> standings;
     private final Set<PeerId> replied = new TreeSet<>();
@@ -35,6 +40,7 @@ final class StartCheck {
     private @Nullable Zxid prepare;
 
     private long preparedAt;
+    private long gatheredAt = GATHER;
     private long lastStepAt = -Control.REPEAT_NANOS;
 
     /** Whether this node has proposed a step, and has applied none since. */
@@ -49,6 +55,10 @@ final class StartCheck {
         waited += upToDate && wasUpToDate ? now - tickedAt : 0;
         wasUpToDate = upToDate;
         tickedAt = now;
+    }
+
+    void onObserverJoined() {
+        gatheredAt = Math.min(waited + GATHER, GATHER_MAX);
     }
 
     void onPrepare(Zxid position) {
@@ -116,8 +126,9 @@ final class StartCheck {
             replied.addAll(busy.keySet());
             Set<PeerId> idle = new TreeSet<>(busy.keySet());
             idle.removeIf(node -> busy.getOrDefault(node, true));
-            if (areEnough(idle, status)) {
-                CheckRecord compare = new CheckRecord.Compare(prepare, contradicted, false);
+            if (areEnough(idle, status)
+                    && (waited >= gatheredAt || status.members().voters().contains(self))) {
+                CheckRecord compare = new CheckRecord.Compare(prepare, contradicted, false, true);
                 prepare = null;
                 return propose(compare);
             }
@@ -128,7 +139,7 @@ final class StartCheck {
             pause = ended ? retry : ReplicaControl.SILENCE_NANOS;
         }
         return waited - lastStepAt >= (proposing ? Control.REPEAT_NANOS : pause)
-                ? propose(new CheckRecord.Prepare())
+                ? propose(new CheckRecord.Prepare(true))
                 : null;
     }
 

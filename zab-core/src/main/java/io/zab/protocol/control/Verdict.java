@@ -10,7 +10,7 @@ enum Verdict {
     UNDISPUTED,
     /** No majority confirms or contradicts the node, and it is silent, suspended or in a minority. */
     DOUBTFUL,
-    /** The node is starting, and the serving voters contradict it, but they are no majority. */
+    /** The node is starting, and the serving voters agree with each other and contradict it, but they are no majority. */
     DISPUTED,
     /** A majority contradicts a digest that its state machines define. Only a confirming comparison proves that. */
     OUTVOTED;

@@ -12,6 +12,7 @@ import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.protocol.control.ReplicaControl;
+import io.zab.protocol.control.Standing;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Threads;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -55,8 +55,8 @@ public final class CheckRequests {
     public void advance(PeerStatus status, long now) {
         if (checks.advance(status, now) && (automatic == null || automatic.isDone())) {
             long until = Nanos.until(AUTOMATIC_DEADLINE);
-            FutureTask<Zxid> task =
-                    new FutureTask<>(() -> beginComparison(checks.needsConfirmation(), false, List.of(), until));
+            FutureTask<Zxid> task = new FutureTask<>(() -> beginComparison(
+                    checks.needsConfirmation(), false, checks.standing() == Standing.DISPUTED, List.of(), until));
             if (tryStart(task)) {
                 automatic = task;
             }
@@ -104,7 +104,7 @@ public final class CheckRequests {
                                     + ". Check the order of the ids. If its state is the right one, force the repair (--force, force=true or ClusterAdmin.forceRepair)");
                 }
             }
-            prepare(both, until);
+            prepare(false, both, until);
             String error;
             try {
                 Zxid request = propose(new CheckRecord.Repair(node, source, until - System.nanoTime()), until);
@@ -127,19 +127,16 @@ public final class CheckRequests {
 
     private ReplicaComparison compare(boolean forced, List<PeerId> required, long until)
             throws IOException, InterruptedException {
-        Zxid prepare = beginComparison(true, forced, required, until);
-        await(
-                () -> Optional.ofNullable(latest())
-                        .filter(result -> result.position().isAfter(prepare))
-                        .isPresent(),
-                until);
-        return Objects.requireNonNull(latest());
+        Zxid prepare = beginComparison(true, forced, false, required, until);
+        await(() -> checks.fullResultAfter(prepare) != null || checks.isStartComparedAfter(prepare), until);
+        ReplicaComparison result = checks.fullResultAfter(prepare);
+        return result != null ? result : compare(forced, required, until);
     }
 
-    private Zxid beginComparison(boolean confirming, boolean forced, List<PeerId> required, long until)
+    private Zxid beginComparison(boolean confirming, boolean forced, boolean atStart, List<PeerId> required, long until)
             throws IOException, InterruptedException {
-        Zxid prepare = prepare(required, until);
-        propose(new CheckRecord.Compare(prepare, confirming, forced), until);
+        Zxid prepare = prepare(atStart, required, until);
+        propose(new CheckRecord.Compare(prepare, confirming, forced, atStart), until);
         return prepare;
     }
 
@@ -147,11 +144,11 @@ public final class CheckRequests {
      * Waits until the nodes can take a view. Observers and a minority of the voters get the time that a snapshot should take
      * (rule O5). After half of the deadline, only the required nodes are waited for.
      */
-    private Zxid prepare(List<PeerId> required, long until) throws IOException, InterruptedException {
+    private Zxid prepare(boolean atStart, List<PeerId> required, long until) throws IOException, InterruptedException {
         long halfTime = until - (until - System.nanoTime()) / 2;
         long began = System.nanoTime();
         for (long pauseMillis = 50; ; pauseMillis = Math.min(2 * pauseMillis, 1000)) {
-            Zxid prepare = propose(new CheckRecord.Prepare(), until);
+            Zxid prepare = propose(new CheckRecord.Prepare(atStart), until);
             long silentAt = System.nanoTime() + ReplicaControl.SILENCE_NANOS;
             Set<PeerId> expected = checks.connected(context.board().peer());
             expected.addAll(required);

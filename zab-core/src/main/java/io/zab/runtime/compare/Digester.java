@@ -3,6 +3,7 @@ package io.zab.runtime.compare;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Zxid;
+import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.mount.MountTable;
@@ -56,12 +57,12 @@ final class Digester {
     }
 
     /** Returns a task for each state machine that is compared. A task that fails returns null. */
-    List<Supplier<@Nullable Digest>> capture(Zxid position, boolean confirming, IntFunction<Zxid> agreed) {
+    List<Supplier<@Nullable Digest>> capture(Zxid position, Compare compare, IntFunction<Zxid> agreed) {
         List<Supplier<@Nullable Digest>> tasks = new ArrayList<>();
         for (MountTable.Machine machine : context.machines().machines(true)) {
             StateDigest digest = attempt(
                     machine, () -> Objects.requireNonNull(machine.state().replicaDigest()));
-            if (digest == StateDigest.none()) {
+            if (digest == StateDigest.none() || (compare.atStart() && digest == StateDigest.ofSnapshot())) {
                 continue;
             }
             Snapshot view = digest == null ? null : attempt(machine, () -> digest.view(machine.snapshot()));
@@ -69,8 +70,9 @@ final class Digester {
                 tasks.add(() -> null);
                 continue;
             }
-            Snapshot second =
-                    confirming && digest.version() > 0 ? attempt(machine, machine.snapshot()::get) : out -> {};
+            Snapshot second = compare.confirming() && digest.version() > 0
+                    ? attempt(machine, machine.snapshot()::get)
+                    : out -> {};
             MountVersion mount = machine.mount();
             long code = emptyHashes.getOrDefault(mount.id(), 0L) + mount.version();
             Zxid agreedAt = agreed.apply(mount.id());

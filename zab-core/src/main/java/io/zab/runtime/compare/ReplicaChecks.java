@@ -6,6 +6,7 @@ import io.zab.ReplicaComparison;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.CheckRecord;
+import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Prepared;
 import io.zab.protocol.control.CheckRecord.Repair;
@@ -113,7 +114,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     @Override
     public void onRegistration(PeerId peer) {
-        control.registered(peer, hasData, members());
+        control.registered(peer, hasData, members(), System.nanoTime());
     }
 
     @Override
@@ -166,18 +167,18 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     @Override
-    public void report(Zxid position, boolean confirming, Standing standing) {
-        deferred.add(() -> hash(position, confirming, standing));
+    public void report(Zxid position, Compare compare, Standing standing) {
+        deferred.add(() -> hash(position, compare, standing));
     }
 
-    private void hash(Zxid position, boolean confirming, Standing standing) {
+    private void hash(Zxid position, Compare compare, Standing standing) {
         context.snapshots().postpone(0);
         if (context.snapshots().thread() != null) {
             context.send(new Reported(position, -1, control.standing()));
             return;
         }
         long began = System.nanoTime();
-        List<Supplier<@Nullable Digest>> tasks = digester.capture(position, confirming, control::votersAgreedAt);
+        List<Supplier<@Nullable Digest>> tasks = digester.capture(position, compare, control::votersAgreedAt);
         Reported end = new Reported(position, tasks.size(), standing);
         context.snapshots()
                 .runInstead(
@@ -317,7 +318,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             context.log()
                     .warn(
                             "replicas differ: " + result
-                                    + ". Check that apply is deterministic and the same on all nodes, then repair the wrong ones",
+                                    + ". Check that apply and the digest are deterministic and the same on all nodes, then repair the wrong ones",
                             null);
         }
     }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class ComparisonTest {
     private static final Set<PeerId> VOTERS = Set.of(PeerId.of(1), PeerId.of(2), PeerId.of(3));
     private static final PeerId THIRD = PeerId.of(3);
-    private Comparison comparison = new Comparison(Zxid.of(1, 1), true, false, VOTERS);
+    private static final CheckRecord.Compare CONFIRMING = new CheckRecord.Compare(Zxid.NONE, true, false, false);
+    private Comparison comparison = new Comparison(Zxid.of(1, 1), CONFIRMING, VOTERS);
 
     private void report(int node, int version, long code, long hash, long snapshotHash) {
         comparison.add(
@@ -29,7 +30,7 @@ class ComparisonTest {
     }
 
     private void nextComparison() {
-        comparison = comparison.next(new Zxid(comparison.position.value() + 1), true, false, VOTERS);
+        comparison = comparison.next(new Zxid(comparison.position.value() + 1), CONFIRMING, VOTERS);
     }
 
     private List<PeerId> outvoted() {
@@ -50,6 +51,17 @@ class ComparisonTest {
         hashes(7, 8, 9);
         assertThat(outvoted()).isEmpty();
         assertThat(comparison.result(Set.of()).differences().get(0).sides()).hasSize(3);
+    }
+
+    @Test
+    void servingVotersDisputeANewNodeOnlyIfTheyAgree() {
+        hashes(7);
+        report(3, 1, 0, 9, 9);
+        comparison.add(THIRD, new Reported(comparison.position, 1, Standing.UNCHECKED));
+        assertThat(comparison.verdict(THIRD)).isEqualTo(Verdict.DISPUTED);
+
+        report(2, 1, 0, 8, 8);
+        assertThat(comparison.verdict(THIRD).isContradicted()).isFalse();
     }
 
     @Test

@@ -107,13 +107,17 @@ final class ModelCluster {
 
     void runOneSecond() {
         for (int step = 0; step < STEPS_PER_SECOND; step++) {
-            now += 1_000_000_000 / STEPS_PER_SECOND;
-            elect();
-            while (leader != null && !proposed.isEmpty() && !fault(10)) {
-                log.add(proposed.remove());
-            }
-            List.copyOf(running.values()).forEach(ModelNode::round);
+            step();
         }
+    }
+
+    void step() {
+        now += 1_000_000_000 / STEPS_PER_SECOND;
+        elect();
+        while (leader != null && !proposed.isEmpty() && !fault(10)) {
+            log.add(proposed.remove());
+        }
+        List.copyOf(running.values()).forEach(ModelNode::round);
     }
 
     private void elect() {

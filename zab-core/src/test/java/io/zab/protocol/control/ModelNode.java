@@ -189,7 +189,7 @@ final class ModelNode extends IgnoredEffects implements MachineView {
                     known.add(entry.from());
                     kinds.remove(from);
                     control.registered(from);
-                    replica.control.registered(from, true, status.members());
+                    replica.control.registered(from, true, status.members(), cluster.now);
                 }
                 case ACTIVATION -> applyActivation(MountVersion.decode(entry.payload()), status);
                 case ANNOUNCEMENT -> applyAnnouncement(from, Announcement.decode(entry.payload()), status);

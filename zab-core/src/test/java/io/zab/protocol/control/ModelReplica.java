@@ -23,6 +23,7 @@ final class ModelReplica implements ReplicaEffects {
     /** Whether the node is writing a snapshot. */
     boolean busy;
 
+    int hashes;
     private boolean preparing;
     private boolean confirming;
 
@@ -42,14 +43,14 @@ final class ModelReplica implements ReplicaEffects {
     void compare(boolean confirms) {
         preparing = true;
         confirming = confirms;
-        node.announce(new CheckRecord.Prepare());
+        node.announce(new CheckRecord.Prepare(false));
     }
 
     void apply(PeerId from, CheckRecord record, Zxid position, PeerMembers members) {
         control.applied(from, record, position, members, cluster.now);
         if (record instanceof CheckRecord.Prepared reply && from.equals(node.id) && preparing) {
             preparing = false;
-            node.announce(new CheckRecord.Compare(reply.prepare(), confirming, false));
+            node.announce(new CheckRecord.Compare(reply.prepare(), confirming, false, false));
         }
     }
 
@@ -65,14 +66,15 @@ final class ModelReplica implements ReplicaEffects {
     }
 
     @Override
-    public void report(Zxid position, boolean confirms, Standing standing) {
+    public void report(Zxid position, CheckRecord.Compare compare, Standing standing) {
         if (busy) {
             node.announce(new CheckRecord.Reported(position, -1, standing));
             return;
         }
+        hashes++;
         long state = directory.corrupt ? -position.value() : position.value();
-        node.announce(
-                new CheckRecord.Digest(position, 0, "", 1, 0, state + digestOffset, confirms ? state : 0, Zxid.NONE));
+        node.announce(new CheckRecord.Digest(
+                position, 0, "", 1, 0, state + digestOffset, compare.confirming() ? state : 0, Zxid.NONE));
         node.announce(new CheckRecord.Reported(position, 1, standing));
     }
 

@@ -12,14 +12,14 @@ class ScheduleTest {
     void idleClusterComparesNothing() {
         schedule.onDoubt();
         schedule.onSnapshotInterval();
-        schedule.onObserverJoined();
-        schedule.onComparison();
+        schedule.onObserverJoined(0);
+        schedule.onComparison(false);
         assertThat(schedule.isDue(86_400 * SECOND, 0)).isFalse();
     }
 
     @Test
     void newObserversCauseAtMostOneComparisonAMinute() {
-        schedule.onObserverJoined();
+        schedule.onObserverJoined(0);
         assertThat(schedule.isDue(59 * SECOND, 0)).isFalse();
         assertThat(schedule.isDue(60 * SECOND, 0)).isTrue();
         assertThat(schedule.isDue(600 * SECOND, -1)).isFalse();
@@ -28,8 +28,23 @@ class ScheduleTest {
     @Test
     void routineHashingTakesAtMostOnePercentOfTheTime() {
         schedule.onSnapshotInterval();
-        schedule.onHashed(SECOND);
+        schedule.onHashed(SECOND, false);
+        schedule.onHashed(1, true);
         assertThat(schedule.isDue(99 * SECOND, 0)).isFalse();
         assertThat(schedule.isDue(100 * SECOND, 0)).isTrue();
+    }
+
+    @Test
+    void newObserverOfAQuietClusterCausesNoComparisonDuringItsStart() {
+        schedule.onObserverJoined(600 * SECOND);
+        assertThat(schedule.isDue(659 * SECOND, 0)).isFalse();
+    }
+
+    @Test
+    void startsDoNotDelayTheComparisonOfAChangedState() {
+        schedule.onSnapshotInterval();
+        schedule.onStart(4 * SECOND);
+        schedule.onComparison(true);
+        assertThat(schedule.isDue(5 * SECOND, 0)).isTrue();
     }
 }

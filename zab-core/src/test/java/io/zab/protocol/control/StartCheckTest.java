@@ -110,4 +110,37 @@ class StartCheckTest {
         restartWrong(3);
         assertAfter(32, 3, Standing.DISPUTED);
     }
+
+    @Test
+    void nodesThatStartTogetherShareOneComparisonThatNoOtherObserverJoins() {
+        restart(4);
+        run(3);
+        cluster.running.values().forEach(node -> node.replica.hashes = 0);
+        restart(3, 5);
+        run(50);
+        assertThat(cluster.running.values()).map(node -> node.replica.hashes).containsExactly(1, 1, 1, 0, 1);
+    }
+
+    @Test
+    void fullComparisonFollowsAMinuteAfterTheLastStart() {
+        restart(4);
+        run(50);
+        restart(3);
+        run(50);
+        assertThat(replica(4).hashes).isEqualTo(1);
+        run(200);
+        assertThat(replica(4).hashes).isEqualTo(2);
+    }
+
+    @Test
+    void observerWaitsUpToTwoSecondsForOthersThatKeepJoining() {
+        replica(1).hashes = 0;
+        restart(4);
+        for (int step = 0; step < 14; step++) {
+            assertThat(replica(1).hashes).isEqualTo(step < 12 ? 0 : 1);
+            restart(5);
+            cluster.step();
+        }
+        assertAfter(0, 4, Standing.SERVING);
+    }
 }

@@ -24,9 +24,11 @@ class CheckRecordTest {
     @Test
     void recordsKeepTheirReleasedBytes() throws IOException {
         Zxid at = Zxid.of(1, 2);
-        assertBytes(new CheckRecord.Prepare(), "01");
+        assertBytes(new CheckRecord.Prepare(false), "01");
+        assertBytes(new CheckRecord.Prepare(true), "01 01");
         assertBytes(new CheckRecord.Prepared(at, true), "02 0000000400000002 01");
-        assertBytes(new CheckRecord.Compare(at, true, false), "03 0000000400000002 01 00");
+        assertBytes(new CheckRecord.Compare(at, true, false, false), "03 0000000400000002 01 00");
+        assertBytes(new CheckRecord.Compare(at, true, false, true), "03 0000000400000002 01 00 01");
         assertBytes(
                 new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1)),
                 "04 0000000400000002 00000001 016d 00000002"
@@ -42,10 +44,10 @@ class CheckRecordTest {
     void recordsFitTheLowestLimitAndAreNoMountAnnouncements() {
         Zxid at = Zxid.of(1, 2);
         for (CheckRecord record : List.of(
-                new CheckRecord.Prepare(),
+                new CheckRecord.Prepare(false),
                 new CheckRecord.TakeSnapshot(),
                 new CheckRecord.Prepared(at, true),
-                new CheckRecord.Compare(at, true, true),
+                new CheckRecord.Compare(at, true, true, false),
                 new CheckRecord.Digest(at, 1, "m".repeat(64), 2, 3, 4, 5, Zxid.NONE),
                 new CheckRecord.Reported(at, 2, true, false),
                 new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3),
