@@ -78,11 +78,11 @@ final class EmbeddedNode {
                 .skip(2)
                 .map(each -> each.split("=", 2))
                 .forEach(pair -> settings.setProperty(pair[0], pair[1]));
-        try (Zab zab = Zab.start(settings, node -> {
-            if (features == Features.DIVERGING) {
-                node.stateMachine(new Diverging(Integer.parseInt(settings.getProperty("zab.id"))));
-            }
-        })) {
+        try (Zab zab = features == Features.DIVERGING
+                ? Zab.start(
+                        settings,
+                        node -> node.stateMachine(new Diverging(Integer.parseInt(settings.getProperty("zab.id")))))
+                : Zab.start(settings)) {
             String name = settings.getProperty(features == Features.CLIENT ? "name" : "zab.id");
             Subscriptions subscriptions = features == Features.CLIENT ? new Subscriptions(zab, name) : null;
             zab.job("tick", Schedule.every(Duration.ofMillis(200)))
