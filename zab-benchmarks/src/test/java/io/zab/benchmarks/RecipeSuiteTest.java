@@ -69,7 +69,7 @@ class RecipeSuiteTest {
 
         assertThat(report.markdown())
                 .contains("| - | - | - | - |\n", "Bare log")
-                .containsPattern("\\) \\| 0\\.5 \\| (yes|no) \\|");
+                .containsPattern("\\| [\\d.]+ \\([\\d.]+ to [\\d.]+\\) \\|\n");
     }
 
     private RecipeSuite suite(List<RecipeSystem> systems, Timing timing, int repetitions) {
