@@ -9,7 +9,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeStatus;
 import io.zab.ZabNode;
-import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.Need;
@@ -19,6 +18,7 @@ import io.zab.server.http.RouteTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Serves {@code /metrics} in Prometheus's text format. */
 public final class MetricsRoute implements RouteTable {
@@ -26,11 +26,15 @@ public final class MetricsRoute implements RouteTable {
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final CompletableFuture<PrometheusMeterRegistry> registry;
-    private final List<MeterBinder> further;
+    private final Runnable beforeScrape;
 
-    /** Binds the meters in the background, because loading Micrometer would delay the node's first response. */
-    public MetricsRoute(ZabNode node, HttpServer server, MeterBinder... further) {
-        this.further = List.of(further);
+    /**
+     * Binds the meters in the background, because loading Micrometer would delay the node's first response.
+     *
+     * @param beforeScrape adds and removes the meters whose names come from the cluster's state
+     */
+    public MetricsRoute(ZabNode node, HttpServer server, Runnable beforeScrape, MeterBinder... further) {
+        this.beforeScrape = beforeScrape;
         registry = CompletableFuture.supplyAsync(() -> bind(node, server, further), task -> {
             Thread thread = new Thread(task, "metrics-start");
             thread.setDaemon(true);
@@ -79,17 +83,15 @@ public final class MetricsRoute implements RouteTable {
 
     @Override
     public List<Route> table() {
-        return List.of(new Route("GET", PATH, Need.READ_OR_ADMIN, (request, threads) -> scrape()));
+        return List.of(new Route("GET", PATH, Need.READ_OR_ADMIN, (request, threads) -> scrape(threads)));
     }
 
-    private CompletableFuture<Response> scrape() {
-        return registry.thenApply(meters -> {
-            for (MeterBinder binder : further) {
-                if (binder instanceof RecipeMetrics recipes) {
-                    recipes.discoverNames();
-                }
-            }
-            return Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8));
-        });
+    private CompletableFuture<Response> scrape(Executor threads) {
+        return registry.thenApplyAsync(
+                meters -> {
+                    beforeScrape.run();
+                    return Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8));
+                },
+                threads);
     }
 }

@@ -167,13 +167,15 @@ class NodeCommand extends ServingCommand {
             if (clients != null) {
                 clients.open(runtime, node, zab);
             }
+            RecipeMetrics meters = new RecipeMetrics(node, zab, meteredNames);
             InetSocketAddress bound = runtime.serve(
                     new NodePage(node, zab),
                     !settings.isStandalone() && values.flag(Key.DYNAMIC_MEMBERSHIP, true),
                     registry -> {
-                        new RecipeMetrics(node, zab, meteredNames).bindTo(registry);
+                        meters.bindTo(registry);
                         limit.bindTo(registry, node.status());
                     },
+                    meters::discoverNames,
                     routes);
             String warning = api.warning(address, "read and change all data");
             if (warning != null) {

@@ -178,6 +178,7 @@ final class ZookeeperServeCommand extends ServingCommand {
                 new NodePage(started.node(), started.server()),
                 true,
                 new ZkMetrics(started.node(), started.server()),
+                () -> {},
                 new UnknownPathRoute("/status, /members, /leader"));
     }
 

@@ -104,9 +104,11 @@ public final class NodeRuntime implements AutoCloseable {
      * @param page the live page, which this runtime then closes
      * @param dynamic whether the node allows voter changes
      * @param meters what to publish besides the meters of the node, its links and the HTTP server
+     * @param beforeScrape updates which of those meters exist
      * @param further answers all other paths, and so ends with an {@link UnknownPathRoute}
      */
-    public InetSocketAddress serve(NodePage page, boolean dynamic, MeterBinder meters, Routes further) {
+    public InetSocketAddress serve(
+            NodePage page, boolean dynamic, MeterBinder meters, Runnable beforeScrape, Routes further) {
         closing.last("the live page", Duration.ofMillis(20), page::close);
         Api http = Objects.requireNonNull(api, "listen() has not been called");
         ZabNode started = Objects.requireNonNull(node, "start() has not been called");
@@ -121,6 +123,7 @@ public final class NodeRuntime implements AutoCloseable {
                 .or(new MetricsRoute(
                         started,
                         http.server(),
+                        beforeScrape,
                         meters,
                         ownMeters(started),
                         http.security().meters(started.status())))

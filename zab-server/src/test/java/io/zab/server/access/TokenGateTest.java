@@ -93,7 +93,7 @@ class TokenGateTest {
                 .or(new ReplicasRoute(node))
                 .or(new UpgradeRoute(node))
                 .or(page.routes())
-                .or(new MetricsRoute(node, server))
+                .or(new MetricsRoute(node, server, () -> {}))
                 .or(cluster.recipes(1))
                 .or(StoreRoutes.of(node, cluster.nodes().get(1).store()));
         Routes accepting = (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "served"));

@@ -20,7 +20,10 @@ class MetricsRouteTest {
                 HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             ZabNode node = cluster.nodes().node(1);
             server.serve(new MetricsRoute(
-                    node, server, new RecipeMetrics(node, cluster.nodes().get(1).zab())));
+                    node,
+                    server,
+                    () -> {},
+                    new RecipeMetrics(node, cluster.nodes().get(1).zab())));
             try (RawClient client = new RawClient(server.address().getPort())) {
                 RawClient.Reply reply = client.ask("GET /metrics");
 

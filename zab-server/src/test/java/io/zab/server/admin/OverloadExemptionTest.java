@@ -26,7 +26,7 @@ class OverloadExemptionTest {
             ZabNode node = cluster.nodes().node(1);
             Routes routes = new MembersRoute(node, false)
                     .or(page.routes())
-                    .or(new MetricsRoute(node, server))
+                    .or(new MetricsRoute(node, server, () -> {}))
                     .or(StoreRoutes.of(node, new KvStore()));
 
             assertThat(new String[] {"/status", "/health/ready", "/members", "/metrics", "/", "/live/state"})
