@@ -25,5 +25,6 @@ trap 'rm -rf "$work"' EXIT
   printf '%s client ns=billing\n' "$(cat billing/billing.token)" >>api/tokens
   # Compose mounts these files with their owner and mode, so containers read them through the group.
   chmod g+r zab.key api/* billing/*
+  chmod g+rx . api billing
 )
 mv "$work" secrets

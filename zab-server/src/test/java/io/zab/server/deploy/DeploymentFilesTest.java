@@ -1,5 +1,7 @@
 package io.zab.server.deploy;
 
+import static io.zab.server.deploy.Documents.at;
+import static io.zab.server.deploy.Documents.list;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -78,14 +80,17 @@ class DeploymentFilesTest {
         List<Map<String, String>> environments = new ArrayList<>();
         for (int id = 1; id <= SERVICE; id++) {
             Map<?, ?> service = (Map<?, ?>) at(compose, id == SERVICE ? "services/billing" : "services/zab-" + id);
-            for (Object secret : list(service, "secrets")) {
-                mount(
-                        id,
-                        "/run/secrets",
-                        at(compose, "secrets/" + secret + "/file").toString());
-            }
-            for (Object volume : id == SERVICE ? List.of() : list(service, "volumes")) {
-                mount(id, volume.toString().replaceFirst(".*:", ""), "");
+            // Compose mounts these as single files, which keep their old content when an editor replaces them.
+            assertThat(service.keySet()).noneMatch(key -> key.equals("secrets") || key.equals("configs"));
+            for (Object volume : list(service, "volumes")) {
+                if (volume instanceof String named) {
+                    mount(id, named.replaceFirst(".*:", ""), "");
+                } else {
+                    bind(
+                            id,
+                            at(volume, "target").toString(),
+                            at(volume, "source").toString());
+                }
             }
             environments.add(localize(id, (Map<?, ?>) at(service, "environment")));
         }
@@ -100,7 +105,17 @@ class DeploymentFilesTest {
         String page = read("../docs/operate/install.md");
         List<Installation.Run> servers = runContainers(environments, "/health/ready", page);
         zab.start(Map.of(), check).expect(0);
+        removeTokenUnderCompose(page);
         restoreUnderCompose(servers, environments, page);
+    }
+
+    private void removeTokenUnderCompose(String page) throws Exception {
+        String members = addresses(1, find("(zab members .*)", page)).replace("operator.token", "monitor.token");
+        zab.sh(0, members);
+
+        zab.sh(0, "sed -i.old '/ read$/d' secrets/api/tokens");
+
+        assertThat(zab.sh(0, "while " + members + " >/dev/null; do :; done")).contains("token");
     }
 
     private void restoreUnderCompose(List<Installation.Run> old, List<Map<String, String>> environments, String page)
@@ -329,6 +344,15 @@ class DeploymentFilesTest {
         }
     }
 
+    /** Mounts a directory of the host, which a container reads as another user of the same group. */
+    private void bind(int id, String path, String source) throws Exception {
+        Path host = directory.resolve(source);
+        assertThat(host).isDirectory();
+        assertThat(zab.sh(0, "find " + source + " -type d ! -perm -g+rx")).isEmpty();
+        Files.createDirectories(directory.resolve(id + path).getParent());
+        Files.createSymbolicLink(directory.resolve(id + path), host);
+    }
+
     private Map<String, String> localize(int id, Map<?, ?> variables) {
         Map<String, String> local = new HashMap<>();
         variables.forEach((name, value) -> {
@@ -356,19 +380,6 @@ class DeploymentFilesTest {
                 .replaceAll(match -> match.group(1) == null
                         ? "" + ports.get(2 + id)
                         : "127.0.0.1:" + ports.get(Integer.parseInt(match.group(1)) - 1));
-    }
-
-    private static Object at(Object root, String path) {
-        Object node = root;
-        for (String step : path.split("/", -1)) {
-            node = node instanceof List<?> list ? list.get(Integer.parseInt(step)) : ((Map<?, ?>) node).get(step);
-            assertThat(node).as("%s in %s", path, root).isNotNull();
-        }
-        return node;
-    }
-
-    private static List<?> list(Object root, String path) {
-        return (List<?>) at(root, path);
     }
 
     private static String find(String pattern, String text) {
