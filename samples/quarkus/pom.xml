@@ -49,6 +49,11 @@
         <version>3.14.1</version>
       </plugin>
       <plugin>
+        <!-- Maven 3.8's default version skips JUnit Jupiter tests, and reports success. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+      </plugin>
+      <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
         <version>${quarkus.version}</version>

@@ -117,6 +117,7 @@ final class ConsumerProject {
 
     private void buildApplications() throws Exception {
         List<String> modules = new ArrayList<>(List.of(copySample("plain", "plain"), copySample("quarkus", "quarkus")));
+        modules.add(copyPlainWithJUnit());
         for (String boot : bootVersions()) {
             modules.add(copyApplication("minimal", boot));
             modules.add(copyApplication("billing", boot));
@@ -143,6 +144,26 @@ final class ConsumerProject {
         for (String part : List.of("pom.xml", "src")) {
             copy(ROOT.resolve(Path.of("samples", name, part)), target(module).resolveSibling(part));
         }
+        return module;
+    }
+
+    /** Copies the plain sample, and adds JUnit and a first test as the README says. */
+    private String copyPlainWithJUnit() throws Exception {
+        String module = copySample("plain", "plain-tested");
+        Path pom = target(module).resolveSibling("pom.xml");
+        String junit = """
+                <dependency>
+                  <groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>%s</version><scope>test</scope>
+                </dependency>
+                """.formatted(read(ROOT.resolve("pom.xml"), "junit.version"));
+        Files.writeString(
+                pom,
+                Files.readString(pom)
+                        .replace(">plain<", ">" + module + "<")
+                        .replaceFirst("(?s)(.*)</dependencies>", "$1" + junit + "</dependencies>"));
+        Files.writeString(
+                Files.createDirectories(pom.resolveSibling("src/test/java")).resolve("FirstTest.java"),
+                "class FirstTest { @org.junit.jupiter.api.Test void runs() {} }");
         return module;
     }
 

@@ -102,6 +102,13 @@ class ConsumerProjectTest {
     }
 
     @Test
+    void plainApplicationRunsATestThatAUserAdds() {
+        assertThat(project.target("plain-tested").resolve("surefire-reports/FirstTest.txt"))
+                .content()
+                .contains("Tests run: 1,");
+    }
+
+    @Test
     void quarkusApplicationRunsAJobAndAConsumer() throws Exception {
         assertWritesReportsAloneAndAsAVoter(
                 "-jar",
