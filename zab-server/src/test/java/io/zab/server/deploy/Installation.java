@@ -2,6 +2,7 @@ package io.zab.server.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.server.ChildJvm;
 import io.zab.server.Main;
@@ -60,6 +61,19 @@ final class Installation implements AutoCloseable {
                         .collect(Collectors.joining(" ")));
         Path jar = Files.createDirectory(home.resolve("lib")).resolve("zab-server.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+    }
+
+    /** Skips the test if a program is not on the PATH, or fails it if {@code zab.tools.required} is true. */
+    static void require(String... programs) {
+        for (String program : programs) {
+            boolean found = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                    .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+            String missing = program + " must be on the PATH. '.ci/full shipped' installs it";
+            assertThat(found || !Boolean.getBoolean("zab.tools.required"))
+                    .as(missing)
+                    .isTrue();
+            assumeTrue(found, missing);
+        }
     }
 
     /** Runs a bash script, checks its exit status, and returns stdout and stderr. */

@@ -1,0 +1,210 @@
+package io.zab.server.deploy;
+
+import static io.zab.server.deploy.Documents.at;
+import static io.zab.server.deploy.Documents.list;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.linesOf;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.zab.Codec;
+import io.zab.embedded.Zab;
+import io.zab.micrometer.TemplateMetrics;
+import io.zab.recipes.job.Schedule;
+import io.zab.server.json.Json;
+import io.zab.testkit.transport.FreePorts;
+import java.io.File;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code alerts.yaml} in promtool, on the series that real servers publish. The cases are in {@code alert-cases.txt}. */
+class AlertRulesTest {
+    private static final File FILE = new File("../docs/operate/alerts.yaml").getAbsoluteFile();
+    private static final int MINUTES = 70;
+    private static final int SAMPLES = MINUTES * 4;
+
+    private static Stream<?> rules() {
+        return list(Documents.load(FILE), "groups").stream().flatMap(group -> list(group, "rules").stream());
+    }
+
+    private static Stream<List<String>> cases() {
+        return linesOf(new File("src/test/resources/alert-cases.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> List.of(line.split("\\s+")));
+    }
+
+    @Test
+    void everyRuleHasACaseThatMakesItFire() {
+        assertThat(cases().map(words -> words.get(0)))
+                .as("the alerts in src/test/resources/alert-cases.txt")
+                .hasSameElementsAs(
+                        rules().map(rule -> at(rule, "alert").toString()).toList());
+    }
+
+    @Nested
+    @Tag("long")
+    @Timeout(600)
+    @DisabledOnOs(OS.WINDOWS)
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class OnRealScrapes {
+        private final Set<String> meters = rules().flatMap(rule -> Pattern.compile("zab_\\w+")
+                        .matcher(at(rule, "expr").toString())
+                        .results())
+                .map(name -> name.group())
+                .filter(name -> !name.equals("zab_cluster") && !name.equals("zab_node"))
+                .collect(Collectors.toSet());
+
+        /** Maps each series of the rules' meters to its value in a healthy cluster. */
+        private final Map<String, String> healthy = new TreeMap<>();
+
+        private Path directory;
+        private Installation zab;
+
+        @BeforeAll
+        void scrape(@TempDir Path shared) throws Exception {
+            directory = shared;
+            zab = new Installation(directory);
+            Servers servers = new Servers(zab, directory);
+            try (Zab service = servers.connect()) {
+                service.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {});
+                service.queue("mails", Codec.strings()).offer("welcome").get();
+                for (int id : Servers.IDS) {
+                    servers.await(servers.url(id), "/jobs/shop:report", text -> true);
+                    record(id, "zab_", servers.await(servers.url(id), "/metrics", AlertRulesTest::isSettled));
+                }
+            }
+
+            // Only 'zookeeper serve' has a tree.
+            List<Integer> ports = FreePorts.ports(2);
+            Files.writeString(
+                    directory.resolve("zoo.cfg"),
+                    "dataDir=tree\nclientPortAddress=127.0.0.1\nclientPort=" + ports.get(0));
+            zab.start(Map.of(), List.of("zab", "zookeeper", "serve", "zoo.cfg", "--http", "" + ports.get(1)));
+            record(
+                    4,
+                    "zab_zookeeper_",
+                    servers.await(URI.create("http://127.0.0.1:" + ports.get(1)), "/metrics", text -> true));
+
+            // Only Spring applications have a template.
+            PrometheusMeterRegistry application = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            new TemplateMetrics(() -> 0, () -> 0, () -> 0, "default").bindTo(application);
+            record(5, "zab_template_", application.scrape());
+            zab.close();
+        }
+
+        private void record(int instance, String prefix, String scrape) {
+            scrape.lines()
+                    .filter(line -> line.startsWith(prefix) && meters.contains(meter(line)))
+                    .forEach(line -> healthy.put(
+                            line.substring(0, line.lastIndexOf('}')) + ",instance=\"" + instance + "\"}",
+                            line.substring(line.lastIndexOf(' ') + 1)));
+        }
+
+        @AfterAll
+        void close() {
+            zab.close();
+        }
+
+        @Test
+        void everyMeterOfTheRulesIsScraped() {
+            assertThat(healthy.keySet().stream().map(AlertRulesTest::meter).distinct())
+                    .hasSameElementsAs(meters);
+        }
+
+        @Test
+        void serverNamesTheQueuesAndJobsOfItsClients() {
+            assertThat(healthy.keySet())
+                    .anyMatch(series -> selects("zab_queue_depth{queue=\"shop:mails\"}", series))
+                    .anyMatch(series -> selects("zab_jobs_runners{name=\"shop:report\"}", series));
+        }
+
+        @Test
+        void healthyClusterRaisesNoAlert() throws Exception {
+            promtool(List.of(test("healthy", healthy, "ALERTS", List.of())));
+        }
+
+        @Test
+        void everyCaseFiresItsAlert() throws Exception {
+            List<Object> tests = new ArrayList<>();
+            for (List<String> words : cases().toList()) {
+                Map<String, String> series = new HashMap<>(healthy);
+                for (int i = 1; i < words.size(); i += 2) {
+                    String selector = words.get(i);
+                    String value = words.get(i + 1);
+                    assertThat(series.keySet()).as(selector).anyMatch(name -> selects(selector, name));
+                    series.replaceAll((name, old) -> selects(selector, name) ? value : old);
+                }
+                String firing = "group(ALERTS{alertstate=\"firing\",alertname=\"" + words.get(0) + "\"})";
+                tests.add(test(String.join(" ", words), series, firing, List.of(Map.of("labels", "{}", "value", 1))));
+            }
+            promtool(tests);
+        }
+
+        private void promtool(List<Object> tests) throws Exception {
+            Installation.require("promtool");
+            Files.writeString(
+                    directory.resolve("tests.json"),
+                    Json.write(Map.of(
+                            "rule_files", List.of(FILE.toString()), "evaluation_interval", "5m", "tests", tests)));
+            zab.sh(0, "promtool test rules tests.json");
+        }
+    }
+
+    /** Returns whether a node has a backup, and knows that its peers are up to date. */
+    private static boolean isSettled(String scrape) {
+        return !Pattern.compile("(?m)^(zab_health\\{.* 0\\.0|zab_backup_overdue_seconds\\{.* (?!0\\.0$).*)$")
+                .matcher(scrape)
+                .find();
+    }
+
+    private static Object test(String name, Map<String, String> series, String query, List<Object> expected) {
+        List<Map<String, String>> inputs = series.entrySet().stream()
+                .map(each -> Map.of("series", each.getKey(), "values", expand(each.getValue())))
+                .toList();
+        return Map.of(
+                "name",
+                name,
+                "interval",
+                "15s",
+                "input_series",
+                inputs,
+                "promql_expr_test",
+                List.of(Map.of("expr", query, "eval_time", MINUTES + "m", "exp_samples", expected)));
+    }
+
+    /** Repeats a value in promtool's notation, which has no short form for NaN and reads "0x" as hexadecimal. */
+    private static String expand(String value) {
+        return value.matches("[\\d.]+[+-][\\d.]+")
+                ? value + "x" + SAMPLES
+                : (value + " ").repeat(SAMPLES + 1).strip();
+    }
+
+    private static boolean selects(String selector, String series) {
+        return meter(selector).equals(meter(series)) && series.contains(selector.replaceAll("^\\w+\\{?|}$", ""));
+    }
+
+    private static String meter(String series) {
+        return series.replaceFirst("\\W.*", "");
+    }
+}
