@@ -1250,6 +1250,7 @@ components:
       properties:
         error: {type: string}
         outcome: {type: string}
+        id: {type: integer, description: The node that answered.}
         leader: {type: [integer, 'null']}
         zxid: {type: [string, 'null']}
     Health:
@@ -1388,7 +1389,7 @@ components:
         last: {type: [string, 'null'], format: date-time}
         outcome: {type: [string, 'null']}
         failure: {type: [string, 'null']}
-    JobPurgePreview:
+    PurgePreview:
       type: object
       properties:
         count: {type: integer, format: int64}
@@ -1397,10 +1398,9 @@ components:
         examples: {type: array, items: {type: string}}
         seen: {type: integer, format: int64}
         seenString: {type: string}
-    Name:
+    JobName:
       type: object
       properties:
-        warning: {type: string}
         job: {type: string}
     MessageId:
       type: object
@@ -1505,4 +1505,5 @@ components:
     Name:
       type: object
       properties:
+        warning: {type: string}
         name: {type: string}
