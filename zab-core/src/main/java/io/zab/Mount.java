@@ -141,8 +141,22 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     }
 
     /** Like {@link #propose(Object)}, with its own deadline. */
-    @SuppressWarnings("unchecked") // The host completes the future with what this mount's state machine returned.
     public CompletableFuture<R> propose(C command, Duration deadline) {
+        return submit(command, deadline, false);
+    }
+
+    /** Like {@link #propose(Object)}, and also returns the command's zxid for {@link #readAtLeast}. */
+    public CompletableFuture<AppliedCommand<R>> proposeWithZxid(C command) {
+        return proposeWithZxid(command, host().proposeTimeout());
+    }
+
+    /** Like {@link #proposeWithZxid(Object)}, with its own deadline. */
+    public CompletableFuture<AppliedCommand<R>> proposeWithZxid(C command, Duration deadline) {
+        return submit(command, deadline, true);
+    }
+
+    @SuppressWarnings("unchecked") // The host completes the future with what this mount's state machine returned.
+    private <T extends @Nullable Object> CompletableFuture<T> submit(C command, Duration deadline, boolean withZxid) {
         Objects.requireNonNull(command, "command");
         Objects.requireNonNull(deadline, "deadline");
         MountHost started = host();
@@ -161,7 +175,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
             return ZabFuture.failed(new NotAppliedException("Not applied: the command needs version " + since + " of "
                     + this + ", which has version " + version + ". Raise the version in Mount.of"));
         }
-        return (CompletableFuture<R>) started.propose(encoded, since, deadline, MountHost.Lane.DEFAULT);
+        CompletableFuture<?> outcome = withZxid
+                ? started.proposeWithZxid(encoded, since, deadline, MountHost.Lane.DEFAULT)
+                : started.propose(encoded, since, deadline, MountHost.Lane.DEFAULT);
+        return (CompletableFuture<T>) outcome;
     }
 
     /** Reads linearizably, like {@link ZabNode#read(Supplier)}. The function receives the state machine. */
@@ -180,7 +197,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return host().node().readLocal(bind(function));
     }
 
-    /** Reads once this node has applied {@code zxid}, like {@link ZabNode#readAtLeast(Zxid, Supplier)}. */
+    /**
+     * Reads once this node has applied {@code zxid}, like {@link ZabNode#readAtLeast(Zxid, Supplier)}. {@link
+     * #proposeWithZxid(Object)} returns the zxid of a write.
+     */
     public <T extends @Nullable Object> CompletableFuture<T> readAtLeast(
             Zxid zxid, Function<? super S, ? extends T> function) {
         return host().node().readAtLeast(zxid, bind(function));

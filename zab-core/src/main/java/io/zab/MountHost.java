@@ -132,6 +132,12 @@ public interface MountHost {
      */
     CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane);
 
+    /** Like {@link #propose}, and also returns the command's zxid. Every node supports it; the default throws. */
+    default CompletableFuture<AppliedCommand<@Nullable Object>> proposeWithZxid(
+            byte[] command, int since, Duration deadline, Lane lane) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement proposeWithZxid()");
+    }
+
     /**
      * Starts the operations of {@link Lane#BUFFERED} together. It is for a library's own event loop: the calling thread may
      * do the protocol's work, which calls listeners and completes futures, so it must hold no lock. It never waits.

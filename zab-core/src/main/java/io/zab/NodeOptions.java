@@ -106,7 +106,13 @@ final class NodeOptions {
     @Nullable
     Executor callbackExecutor;
 
-    NodeListener listener = new NodeListener() {};
+    @Nullable
+    NodeListener listener;
+
+    /** Whether no node has started with {@link #listener} yet. */
+    boolean listenerIsUnused;
+
+    final List<NodeListener> addedListeners = new ArrayList<>();
     UnaryOperator<String> settingNames = UnaryOperator.identity();
 
     /**
@@ -192,7 +198,7 @@ final class NodeOptions {
                 segmentBytes(),
                 diskReserveBytes,
                 callbackExecutor,
-                listener,
+                allListeners(),
                 specs,
                 level,
                 id == null,
@@ -202,6 +208,14 @@ final class NodeOptions {
                         clusterId == null ? null : UUID.fromString(clusterId.strip()),
                         bootstrapWait == null ? network.reconnectTime() : bootstrapWait,
                         observer ? EditPolicy.IGNORE : edits));
+    }
+
+    private NodeListener allListeners() {
+        List<NodeListener> all = new ArrayList<>(addedListeners);
+        if (listener != null) {
+            all.add(0, listener);
+        }
+        return new NodeListeners(all);
     }
 
     private boolean isStateless() {

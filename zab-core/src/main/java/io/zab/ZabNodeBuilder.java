@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures and starts a {@link ZabNode}. Not thread-safe.
@@ -498,13 +499,35 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Sets the listener for this node's events. By default there is none.
+     * Sets the listener for this node's events. By default there is none. A second call replaces the first one's
+     * listener and logs a warning; use {@link #addListener} for several.
      *
      * @param listener the listener
      * @return this builder
      */
     public ZabNodeBuilder listener(NodeListener listener) {
-        options.listener = Objects.requireNonNull(listener, "listener");
+        Objects.requireNonNull(listener, "listener");
+        if (options.listenerIsUnused && options.listener != null && !listener.equals(options.listener)) {
+            LoggerFactory.getLogger(ZabNode.class)
+                    .warn(
+                            "listener(...) was called twice, so {} replaces {}, which receives no events. To keep both, use addListener(...)",
+                            listener.getClass().getName(),
+                            options.listener.getClass().getName());
+        }
+        options.listener = listener;
+        options.listenerIsUnused = true;
+        return this;
+    }
+
+    /**
+     * Adds a listener for this node's events. Each event goes to the one of {@link #listener} first, and then to the added
+     * ones in order, even if an earlier one throws.
+     *
+     * @param listener the listener
+     * @return this builder
+     */
+    public ZabNodeBuilder addListener(NodeListener listener) {
+        options.addedListeners.add(Objects.requireNonNull(listener, "listener"));
         return this;
     }
 
@@ -539,6 +562,7 @@ public final class ZabNodeBuilder {
     public ZabNode start() {
         ZabNode node = NodeStarter.start(options.toConfig(), options.settingNames);
         options.started = options.stateMachine;
+        options.listenerIsUnused = false;
         return node;
     }
 }

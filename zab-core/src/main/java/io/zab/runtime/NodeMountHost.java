@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.Applied;
+import io.zab.AppliedCommand;
 import io.zab.Members;
 import io.zab.MountHost;
 import io.zab.PeerId;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Submits one mount's proposals and reads to its node. Any thread. */
@@ -115,15 +117,27 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
+        return this.<@Nullable Object>submit(command, since, deadline, lane, (zxid, result) -> result);
+    }
+
+    @Override
+    public CompletableFuture<AppliedCommand<@Nullable Object>> proposeWithZxid(
+            byte[] command, int since, Duration deadline, Lane lane) {
+        return submit(
+                command, since, deadline, lane, (zxid, result) -> new AppliedCommand<@Nullable Object>(zxid, result));
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> submit(
+            byte[] command, int since, Duration deadline, Lane lane, BiFunction<Zxid, @Nullable Object, T> outcome) {
         PendingProposal proposal = node.newProposal(command, deadline);
         proposal.target(id, Math.max(1, since));
         proposal.useLane(Objects.requireNonNull(lane, "lane"));
         // Not thenApply, which would wrap failures in a CompletionException.
         CompletableFuture<Applied> submitted = node.submit(proposal);
-        CompletableFuture<@Nullable Object> result = submitted.newIncompleteFuture();
+        CompletableFuture<T> result = submitted.newIncompleteFuture();
         var unused = submitted.whenComplete((applied, failure) -> {
             if (failure == null) {
-                result.complete(proposal.mountResult);
+                result.complete(outcome.apply(applied.zxid(), proposal.mountResult));
             } else {
                 result.completeExceptionally(failure);
             }

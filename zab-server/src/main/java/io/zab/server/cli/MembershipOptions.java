@@ -29,7 +29,7 @@ final class MembershipOptions {
     private @Nullable Integer id;
 
     @CommandLine.Option(
-            names = "--cluster",
+            names = {"--cluster", "--peers"},
             paramLabel = "ID=HOST:PORT,...",
             description = "The id and peer address of every voter. A new cluster needs the same list on all nodes.")
     private @Nullable String cluster;

@@ -93,6 +93,12 @@ class SettingSourcesTest {
     }
 
     @Test
+    void peersAndClusterFlagsBothSetThePeerList() {
+        assertThat(read(Map.of(), "--id=1", "--peers=1=a:1").text(Key.PEERS)).contains("1=a:1");
+        assertThat(read(Map.of(), "--id=1", "--cluster=1=a:1").text(Key.PEERS)).contains("1=a:1");
+    }
+
+    @Test
     void emptyVariableDoesNotTurnOffAuthentication() {
         assertThatThrownBy(() -> read(Map.of("ZAB_HTTP_TOKENS", ""), "--env"))
                 .hasMessageContaining("zab.http.tokens is empty");
