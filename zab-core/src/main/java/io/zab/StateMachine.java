@@ -11,7 +11,7 @@ import java.io.IOException;
  * randomness, host configuration, the iteration order of unordered collections, or any clock other than
  * {@link Transaction#leaderTime()}.
  *
- * <p><b>Threading.</b> Each node needs its own instance. The node calls {@code apply}, {@code snapshot} and
+ * <p><b>Threading.</b> Each start of a node needs a new instance; a reused one causes an error in the log. The node calls {@code apply}, {@code snapshot} and
  * {@code restore} from a single thread. A slow method delays proposals but not heartbeats. These methods must not wait
  * for a future of their own node, because it cannot succeed until they return. They may propose, but every node will
  * then make that proposal, and will make it again when it replays the log after a restart.
@@ -39,6 +39,9 @@ public interface StateMachine extends ComparableState {
      *
      * <p>This method must be fast, because the next transaction waits for it. Do the expensive work in
      * {@link Snapshot#writeTo}.
+     *
+     * <p>A node that has no snapshot of this state machine yet tries one after the first transaction, unless the state is
+     * large or a third of the heap is in use. It discards the bytes, and logs an error if there are none or the trial fails.
      *
      * @return a view that later transactions do not change; never null
      */

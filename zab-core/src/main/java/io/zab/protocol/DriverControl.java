@@ -1,12 +1,18 @@
 package io.zab.protocol;
 
+import io.zab.Transaction;
+import java.util.function.ObjIntConsumer;
+
 /**
- * Lets the testkit pause and crash the runtime that drives a {@link Peer}. Every started node implements it. All
+ * Lets the testkit observe, pause and crash the runtime that drives a {@link Peer}. Every started node implements it. All
  * methods may be called by any thread and return at once.
  */
 public interface DriverControl {
     /** Runs a task on the protocol thread, between two inputs. The task is dropped if the node stops first. */
     void runOnProtocolThread(Runnable task);
+
+    /** Passes each later transaction and its mount id to {@code observer}, on the thread that has applied it. */
+    void observeTransactions(ObjIntConsumer<Transaction> observer);
 
     /** Stops the node after its current round of inputs, without finishing requests or transferring leadership. */
     void halt();

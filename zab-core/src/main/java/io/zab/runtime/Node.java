@@ -9,6 +9,7 @@ import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
+import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.concurrent.ZabFuture;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -361,6 +363,11 @@ final class Node implements ZabNode, DriverControl {
     @Override
     public void runOnProtocolThread(Runnable task) {
         rounds.runOnProtocolThread(task);
+    }
+
+    @Override
+    public void observeTransactions(ObjIntConsumer<Transaction> observer) {
+        threads.applyThread().observe(observer);
     }
 
     @Override

@@ -42,6 +42,7 @@ import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.UsedInstances;
 import io.zab.runtime.request.CallbackThread;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
@@ -320,6 +321,7 @@ public final class NodeStarter {
                 mountEvents,
                 log.metrics(),
                 new NodeAdmin(board, changes, upgrades, backups, checks, admission, config.addresses(), endpoint));
+        List<MountTable.Machine> instances = machines.applicationMachines();
         try {
             startMounts(node);
             mountEvents.start();
@@ -340,6 +342,7 @@ public final class NodeStarter {
             }
             throw new StartException("Cannot start the threads of " + board.nodeLabel() + ": " + t, t);
         }
+        UsedInstances.register(instances, machines, log);
         return node;
     }
 

@@ -28,6 +28,7 @@ final class NodeThreads {
     private final Thread protocol;
     private final Thread log;
     private final Thread apply;
+    private final ApplyThread applyThread;
     private final @Nullable Thread callback;
     private final @Nullable CallbackThread callbackThread;
     private final Callbacks callbacks;
@@ -57,12 +58,17 @@ final class NodeThreads {
                 callbacks.switchToFallback();
             });
         }
+        this.applyThread = apply;
         this.callbackThread = callbackThread;
         this.callbacks = callbacks;
         this.snapshots = snapshots;
         this.backups = backups;
         this.checks = checks;
         this.nodeLog = nodeLog;
+    }
+
+    ApplyThread applyThread() {
+        return applyThread;
     }
 
     private static void run(Runnable body, StopSignal stop) {

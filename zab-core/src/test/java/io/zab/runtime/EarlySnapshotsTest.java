@@ -48,9 +48,10 @@ class EarlySnapshotsTest {
         @Override
         public Snapshot snapshot() {
             long view = bytes;
+            CompletableFuture<Void> done = disk;
             return out -> {
                 written.add(view);
-                disk.join();
+                done.join();
                 out.writeLong(view);
             };
         }
@@ -119,14 +120,14 @@ class EarlySnapshotsTest {
         fill(4);
         state.disk = new CompletableFuture<>();
         var first = node.admin().takeSnapshot(WAIT);
-        cluster.await("the first snapshot", () -> !state.written.isEmpty());
+        cluster.await("the first snapshot", () -> state.written.contains(4 * MESSAGE_BYTES));
         drain();
 
         state.disk.complete(null);
         first.join();
 
-        cluster.await("the second snapshot", () -> state.written.size() > 1);
-        assertThat(state.written).containsExactly(4 * MESSAGE_BYTES, 0L);
+        cluster.await("the second snapshot", () -> state.written.lastIndexOf(0L) > state.written.indexOf(4 * MESSAGE_BYTES));
+        assertThat(state.written).as("after the trial snapshot").endsWith(4 * MESSAGE_BYTES, 0L).hasSizeLessThan(4);
     }
 
     @Test
@@ -139,7 +140,7 @@ class EarlySnapshotsTest {
 
         observer.admin().takeSnapshot(WAIT).join();
 
-        cluster.await("the voter's snapshot", () -> !voter.written.isEmpty());
+        cluster.await("the voter's snapshot", () -> voter.written.contains(0L));
         observer.close();
         Backlog restarted = new Backlog();
         start(9, restarted);

@@ -20,6 +20,7 @@ import io.zab.runtime.support.RuntimeMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +98,7 @@ public final class ApplyThread implements Runnable {
     private final Applier.Sink sink;
     private volatile boolean closed;
     private Checks checks = new Checks() {};
+    private volatile ObjIntConsumer<Transaction> observer = (transaction, mount) -> {};
 
     private long reportedNanos;
     private boolean unreported;
@@ -130,6 +132,11 @@ public final class ApplyThread implements Runnable {
     /** Call this before the thread starts. */
     public void attach(Checks replicaChecks) {
         checks = replicaChecks;
+    }
+
+    /** See {@link io.zab.protocol.DriverControl#observeTransactions}. Any thread. */
+    public void observe(ObjIntConsumer<Transaction> transactions) {
+        observer = transactions;
     }
 
     public ApplyProgress progress() {
@@ -317,6 +324,7 @@ public final class ApplyThread implements Runnable {
             progress.onTransaction(System.nanoTime() - startedNanos);
             mountResult = result;
             checks.onTransaction(transaction.payload().limit());
+            observer.accept(transaction, mount);
             return mount == 0 && result instanceof byte[] bytes ? bytes : NO_RESULT;
         }
 

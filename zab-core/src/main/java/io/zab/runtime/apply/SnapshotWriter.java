@@ -46,9 +46,11 @@ public final class SnapshotWriter {
     private final DiskSpace space;
     private final NodeLog log;
     private final SnapshotPolicy policy;
+    private final TrialSnapshots trials;
 
     private volatile boolean closed;
     private volatile @Nullable Thread writing;
+    private volatile boolean inTrial;
     private volatile boolean failed;
     private final AtomicInteger failures = new AtomicInteger();
     private volatile long failedNanos;
@@ -93,6 +95,8 @@ public final class SnapshotWriter {
         this.space = space;
         this.log = log;
         this.policy = new SnapshotPolicy(everyTransactions, everyBytes);
+        this.trials = new TrialSnapshots(runner.machines(), log, this::requireOpen, () -> closed);
+        runner.machines().watchSnapshots(trials::watch);
     }
 
     /** Counts an applied batch and starts a snapshot if one is due. State machine failures propagate. Apply thread. */
@@ -107,6 +111,16 @@ public final class SnapshotWriter {
         }
         if (retrying || policy.hasIntervalPassed() || isUrgent(applier)) {
             tryTake(applier);
+        }
+        startTrial();
+    }
+
+    private void startTrial() {
+        Runnable task =
+                writing == null && !closed && System.nanoTime() - postponedUntilNanos >= 0 ? trials.capture() : null;
+        if (task != null) {
+            inTrial = true;
+            runInstead(task, () -> inTrial = false);
         }
     }
 
@@ -182,6 +196,8 @@ public final class SnapshotWriter {
 
     private boolean checkCanStart() {
         long now = System.nanoTime();
+        // A trial must not put a snapshot off until the next batch, which may never come.
+        requested |= inTrial;
         Thread thread = writing;
         if (thread != null) {
             RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();

@@ -96,6 +96,10 @@ public final class StateMachineRunner {
         }
     }
 
+    MountTable machines() {
+        return machines;
+    }
+
     public SkippedState skipped() {
         return machines.skipped();
     }

@@ -5,6 +5,7 @@ import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,19 @@ import org.jspecify.annotations.Nullable;
  * Format 3 is a {@link SkippedState} followed by format 2. Format 4 is a {@link DeferredReplay}.
  */
 public final class MountTable {
+    /** Higher ids belong to zab's own mounts. */
+    private static final int APPLICATION_ID_MAX = 255;
+
     private final UnnamedMachine application;
     private final SkippedState skipped;
     private final Map<Integer, MountSpec> mounts = new TreeMap<>();
     private final Map<Integer, MountVersion> active = new TreeMap<>();
     private final Consumer<MountVersion> onActive;
+
+    /** By id, for the application's state machines; see {@link #inputBytes}. */
+    private final long[] inputBytes = new long[APPLICATION_ID_MAX + 1];
+
+    private BiFunction<Integer, Snapshot, Snapshot> watcher = (id, view) -> view;
 
     /** Creates a table that never skips data. */
     public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
@@ -48,8 +58,11 @@ public final class MountTable {
 
     /** Applies a transaction and returns its result. What a state machine throws is passed on. */
     public @Nullable Object apply(int id, Transaction transaction) throws IOException {
+        long bytes = 1L + transaction.payload().limit();
         if (id == 0) {
-            return application.apply(transaction);
+            byte[] result = application.apply(transaction);
+            countInput(id, application.isUsed() ? bytes : 0);
+            return result;
         }
         if (id == MountVersion.ACTIVATION_MOUNT) {
             activate(MountVersion.decode(transaction.payload()));
@@ -57,7 +70,41 @@ public final class MountTable {
         }
         // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
         MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;
+        countInput(id, mount == null ? 0 : bytes);
         return mount == null ? null : mount.apply(decode(mount, transaction), transaction);
+    }
+
+    private void countInput(int id, long bytes) {
+        if (id <= APPLICATION_ID_MAX) {
+            inputBytes[id] += bytes;
+        }
+    }
+
+    /** A snapshot may be compressed, so any content counts as much input. */
+    private void countSnapshot(int id, boolean hasContent) {
+        countInput(id, hasContent ? Integer.MAX_VALUE : 0);
+    }
+
+    /**
+     * Returns about how many bytes of commands one of the {@link #applicationMachines} has received. It is at least {@code
+     * Integer.MAX_VALUE} once the state machine has restored a snapshot that was not empty.
+     */
+    public long inputBytes(int id) {
+        return inputBytes[id];
+    }
+
+    /** Returns the state machines that are not zab's own. */
+    public List<Machine> applicationMachines() {
+        return machines(false).stream()
+                .filter(machine -> machine.mount().id() == 0
+                        ? application.kind() == MachineKind.APP
+                        : machine.mount().id() <= APPLICATION_ID_MAX)
+                .toList();
+    }
+
+    /** Lets {@code watcher} wrap each view of {@link #snapshot}. It receives the state machine's id. */
+    public void watchSnapshots(BiFunction<Integer, Snapshot, Snapshot> watcher) {
+        this.watcher = watcher;
     }
 
     private static Object decode(MountSpec mount, Transaction transaction) {
@@ -149,7 +196,8 @@ public final class MountTable {
     /** Takes the views of all state machines at the same zxid. Returns null if the only state machine does. */
     public @Nullable Snapshot snapshot() {
         if (snapshotFormat() == 1) {
-            return application.snapshot();
+            Snapshot view = application.snapshot();
+            return view == null ? null : watcher.apply(0, view);
         }
         Map<MountVersion, Snapshot> views = new LinkedHashMap<>();
         if (application.hasSection()) {
@@ -160,6 +208,7 @@ public final class MountTable {
                     Objects.requireNonNull(mounts.get(version.id())).machine().snapshot();
             views.put(version, Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null"));
         }
+        views.replaceAll((version, view) -> watcher.apply(version.id(), view));
         Snapshot omitted = skipped.snapshot();
         Snapshot kinds = application.snapshotKinds();
         return out -> {
@@ -183,6 +232,7 @@ public final class MountTable {
     public long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (format == 1) {
             application.restoreKinds(InputStream.nullInputStream());
+            countSnapshot(0, in.available() > 0);
             return application.restore("", in, again);
         }
         if (format == DeferredReplay.SNAPSHOT_FORMAT) {
@@ -206,6 +256,7 @@ public final class MountTable {
         for (int i = 0; i < count; i++) {
             MountVersion version = MountVersion.read(in);
             SnapshotSection.Reader section = new SnapshotSection.Reader(in, lengths, i);
+            countSnapshot(version.id(), section.hasMore());
             if (version.id() == 0) {
                 int index = i;
                 unread = application.restore(version.name(), section, () -> lengths.open(index));

@@ -130,7 +130,7 @@ public final class SnapshotSection {
             return hasMore() ? (int) Math.min(Integer.MAX_VALUE, lengths.of(section) - position) : 0;
         }
 
-        private boolean hasMore() throws IOException {
+        boolean hasMore() throws IOException {
             if (leftInChunk == 0 && !ended) {
                 leftInChunk = snapshot.readInt();
                 ended = leftInChunk == 0;

@@ -95,6 +95,11 @@ public final class NodeLog {
         write(Level.ERROR, "{}", text, cause);
     }
 
+    /** Logs a mistake of the application that can lose data, although the node keeps running. */
+    public void error(String text, @Nullable Throwable cause) {
+        write(Level.ERROR, "{}", text, cause);
+    }
+
     public void callbackFailed(Throwable cause) {
         write(Level.ERROR, "an application callback threw an exception; the node keeps running", cause);
     }

@@ -1,0 +1,106 @@
+package io.zab.runtime.apply;
+
+import io.zab.SizedState;
+import io.zab.Snapshot;
+import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.MountTable.Machine;
+import io.zab.runtime.support.NodeLog;
+import io.zab.storage.ViewOutput;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries the snapshot of each of the application's state machines once, after its first command, so that a mistake shows long
+ * before a real snapshot is due. A trial stores nothing and only logs. Confined to the apply thread.
+ */
+final class TrialSnapshots {
+    /** A larger state gets no trial, because the state machine may copy it and block the next transaction. */
+    private static final long STATE_BYTES_MAX = 16 << 20;
+
+    private static final String EMPTY =
+            "has no bytes. Snapshots replace the log, so a restart loses the writes that precede one. Make snapshot()"
+                    + " write the whole state, and restore read it. Ignore this if there is no state to keep";
+
+    private final MountTable machines;
+    private final NodeLog log;
+    private final ViewOutput.Check requireOpen;
+    private final BooleanSupplier closed;
+    private final List<Machine> untried;
+
+    TrialSnapshots(MountTable machines, NodeLog log, ViewOutput.Check requireOpen, BooleanSupplier closed) {
+        this.machines = machines;
+        this.log = log;
+        this.requireOpen = requireOpen;
+        this.closed = closed;
+        this.untried = new ArrayList<>(machines.applicationMachines());
+    }
+
+    /** Takes the views that are due. Returns the task that writes them on another thread, or null if there is none. */
+    @Nullable
+    Runnable capture() {
+        if (untried.isEmpty()) {
+            return null;
+        }
+        List<Runnable> tasks = new ArrayList<>();
+        for (Machine machine : List.copyOf(untried)) {
+            if (isDue(machine)) {
+                untried.removeIf(each -> each.mount().equals(machine.mount()));
+                String name = "a trial snapshot of "
+                        + machines.describe(machine.mount().id());
+                try {
+                    Snapshot view = Objects.requireNonNull(machine.snapshot().get(), "snapshot() returned null");
+                    tasks.add(() -> write(name, view));
+                } catch (Throwable t) {
+                    log.error(name + " failed. The node will stop when a real snapshot is due. Fix snapshot()", t);
+                }
+            }
+        }
+        return tasks.isEmpty() ? null : () -> tasks.forEach(Runnable::run);
+    }
+
+    private boolean isDue(Machine machine) {
+        long input = machines.inputBytes(machine.mount().id());
+        return input > 0
+                && input <= STATE_BYTES_MAX
+                && !(machine.state() instanceof SizedState sized && sized.stateBytes() > STATE_BYTES_MAX)
+                && heapHoldsCopies();
+    }
+
+    /** A state can be much larger than its commands, but not than the heap in use. Serializing it may take two copies. */
+    private static boolean heapHoldsCopies() {
+        Runtime jvm = Runtime.getRuntime();
+        return jvm.totalMemory() - jvm.freeMemory() <= jvm.maxMemory() / 3;
+    }
+
+    private void write(String name, Snapshot view) {
+        try {
+            if (ViewOutput.writeView(view, OutputStream.nullOutputStream(), requireOpen, () -> {}) == 0) {
+                log.error(name + " " + EMPTY, null);
+            }
+        } catch (Throwable t) {
+            if (!closed.getAsBoolean()) {
+                log.error(name + " could not be written. Without snapshots, the log fills the disk. Fix writeTo", t);
+            }
+        }
+    }
+
+    /** Checks the first real snapshot of a state machine that has had no trial. */
+    Snapshot watch(int id, Snapshot view) {
+        boolean first = untried.removeIf(machine -> machine.mount().id() == id && machines.inputBytes(id) > 0);
+        if (!first || machines.inputBytes(id) >= Integer.MAX_VALUE) {
+            return view;
+        }
+        String name = "the snapshot of " + machines.describe(id);
+        return out -> {
+            int before = out.size();
+            view.writeTo(out);
+            if (out.size() == before) {
+                log.error(name + " " + EMPTY, null);
+            }
+        };
+    }
+}
