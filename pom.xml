@@ -454,6 +454,7 @@
                 <exclude>io.zab.runtime</exclude>
                 <exclude>io.zab.spring.internal</exclude>
                 <exclude>io.zab.storage</exclude>
+                <exclude>io.zab.testkit.internal</exclude>
                 <exclude>io.zab.transport.netty.codec</exclude>
                 <exclude>io.zab.transport.netty.frames</exclude>
                 <exclude>io.zab.transport.netty.keys</exclude>

@@ -53,6 +53,7 @@
               <exclude>io/zab/testkit/disk/**</exclude>
               <exclude>io/zab/testkit/duty/**</exclude>
               <exclude>io/zab/testkit/exhaustive/**</exclude>
+              <exclude>io/zab/testkit/internal/**</exclude>
               <exclude>io/zab/testkit/fuzz/**</exclude>
               <exclude>io/zab/testkit/model/**</exclude>
               <exclude>io/zab/testkit/predicate/**</exclude>

@@ -1,10 +1,15 @@
 package io.zab.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.testkit.internal.CapturedState;
+import io.zab.testkit.internal.RestoreInput;
+import io.zab.testkit.internal.SnapshotChecker;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
@@ -12,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * Detects nondeterminism by running a state machine next to a shadow instance. Both apply the same transactions, but
@@ -27,6 +33,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
 
     private final MachineWorkload<M> workload;
     private final PeerId peer;
+    private final Checker checker = new Checker();
     private final M machine;
     private M shadow;
     private Zxid at = Zxid.NONE;
@@ -73,11 +80,12 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         if (!Arrays.equals(result, other)) {
             throw nondeterminism(
                     "twin",
-                    "apply of " + at + " returned " + Arrays.toString(result) + " on one instance and "
-                            + Arrays.toString(other) + " on another with the same history");
+                    "apply of " + at + " returned " + show(result) + " on one instance and " + show(other)
+                            + " on another with the same history");
         }
         if (++applied % FRESH_SHADOW_EVERY == 0) {
-            freshShadow(snapshotOf(machine));
+            checker.checkRestoreClears(shadow);
+            shadow = checker.checkRestore(checker.snapshotOf(machine), workload.capture(machine));
         }
         workload.check(peer, machine, at);
         return result;
@@ -100,90 +108,78 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         return result;
     }
 
-    private void freshShadow(byte[] snapshot) {
-        shadow = workload.fresh();
-        restore(shadow, snapshot);
-        byte[] again = snapshotOf(shadow);
-        if (workload.snapshotsAreDigests() && !Arrays.equals(snapshot, again)) {
-            throw nondeterminism(
-                    "snapshot",
-                    "an instance restored from the snapshot at " + at + " writes a different snapshot: "
-                            + Bytes.difference(snapshot, again));
-        }
+    private String show(byte[] result) {
+        return machine instanceof TypedAdapter ? new String(result, UTF_8) : Arrays.toString(result);
     }
 
     @Override
     public long digest(Zxid now) {
         at = now;
-        byte[] state = workload.digest(machine);
-        byte[] other = workload.digest(shadow);
-        if (!Arrays.equals(state, other)) {
+        CapturedState state = workload.capture(machine);
+        String difference = state.difference(workload.capture(shadow));
+        if (difference != null) {
             throw nondeterminism(
-                    "twin",
-                    "at " + at + " two instances with the same history have different states: "
-                            + Bytes.difference(state, other));
+                    "twin", "at " + at + " two instances with the same history have different states: " + difference);
         }
         workload.compare(peer, at, state);
-        return Mix.in(0, ByteBuffer.wrap(state));
+        return Mix.in(0, ByteBuffer.wrap(state.fingerprint()));
     }
 
     @Override
     public Snapshot snapshot() {
-        byte[] now = snapshotOf(machine);
-        Snapshot view = MachineWorkload.callApplication("snapshot()", machine::snapshot);
-        Zxid taken = at;
-        return out -> {
-            byte[] later = MachineWorkload.callApplication("writeTo of a snapshot", () -> Bytes.written(view));
-            if (!isSame(now, later)) {
-                throw new Violation(
-                        "StateMachine",
-                        "snapshot",
-                        where() + " the snapshot of " + taken + " changed before it was written: "
-                                + Bytes.difference(now, later)
-                                + ". snapshot() must return an immutable view or a copy,"
-                                + " because apply continues during the write");
-            }
-            out.write(later);
-        };
-    }
-
-    /** Whether two snapshots hold the same state: equal bytes, or equal custom digests. */
-    private boolean isSame(byte[] snapshot, byte[] other) {
-        return Arrays.equals(snapshot, other)
-                || !workload.snapshotsAreDigests() && Arrays.equals(digestOf(snapshot), digestOf(other));
-    }
-
-    private byte[] digestOf(byte[] snapshot) {
-        M restored = workload.fresh();
-        restore(restored, snapshot);
-        return workload.digest(restored);
-    }
-
-    private static byte[] snapshotOf(StateMachine machine) {
-        return MachineWorkload.callApplication("snapshot()", () -> Bytes.ofSnapshot(machine));
+        Supplier<byte[]> view = checker.holdView(machine);
+        return out -> out.write(view.get());
     }
 
     @Override
     public void restore(DataInputStream in) throws IOException {
         byte[] snapshot = in.readAllBytes();
-        restore(machine, snapshot);
-        freshShadow(snapshot);
-        if (!Arrays.equals(workload.digest(machine), workload.digest(shadow))) {
-            throw nondeterminism(
-                    "restore",
-                    "a used and a fresh instance differ after restoring the same snapshot: restore() must"
-                            + " replace the whole state");
-        }
+        checker.checkRestoreReplaces(machine, snapshot);
+        shadow = checker.checkRestore(snapshot, workload.capture(machine));
     }
 
-    private void restore(M to, byte[] snapshot) {
-        RestoreInput in = new RestoreInput(snapshot);
-        try {
-            to.restore(new DataInputStream(in));
-        } catch (IOException | RuntimeException | Error e) {
-            throw MachineWorkload.thrown(where() + " restore of its own snapshot of " + snapshot.length + " bytes", e);
+    private final class Checker extends SnapshotChecker<M> {
+        @Override
+        protected M fresh() {
+            return workload.fresh();
         }
-        workload.unreadBytes().report(to, in.available(), snapshot.length);
+
+        @Override
+        protected Snapshot view(M of) {
+            return MachineWorkload.callNonNull("snapshot()", of::snapshot);
+        }
+
+        @Override
+        protected byte[] write(Snapshot view) {
+            return MachineWorkload.callApplication("writeTo of a snapshot()", () -> super.write(view));
+        }
+
+        @Override
+        protected void restore(M to, byte[] snapshot) {
+            RestoreInput in = new RestoreInput(snapshot);
+            try {
+                to.restore(new DataInputStream(in));
+            } catch (IOException | RuntimeException | Error e) {
+                throw MachineWorkload.thrown(
+                        where() + " restore of its own snapshot of " + snapshot.length + " bytes", e);
+            }
+            workload.unreadBytes().report(to, in.available(), snapshot.length);
+        }
+
+        @Override
+        protected CapturedState capture(M of) {
+            return workload.capture(of);
+        }
+
+        @Override
+        protected AssertionError failure(Rule rule, String message) {
+            String what = "at " + at + " " + message;
+            return switch (rule) {
+                case VIEW_IS_UNCHANGING -> new Violation("StateMachine", "snapshot", where() + " " + what);
+                case RESTORE_IS_COMPLETE -> nondeterminism("snapshot", what);
+                case RESTORE_REPLACES -> new Violation("Determinism", "restore", where() + " " + what);
+            };
+        }
     }
 
     private String where() {

@@ -4,11 +4,11 @@ import io.zab.PeerId;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
 import io.zab.testkit.sim.Workload;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     private final Supplier<? extends M> fresh;
     private final Function<RandomGenerator, byte[]> requests;
     private final int payloadBytesMax;
-    private final Function<? super M, byte[]> digest;
-    private final boolean snapshotsAreDigests;
+    private final Function<M, CapturedState> capture;
     private final List<Consumer<? super M>> each;
     private final List<Consumer<? super List<M>>> atEnd;
     private final UnreadBytesWarning unreadBytes;
@@ -40,14 +39,13 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     /** The state machine of each peer's latest process. */
     private final TreeMap<PeerId, GuardedMachine<M>> machines = new TreeMap<>();
 
-    private record State(PeerId peer, byte[] digest) {}
+    private record State(PeerId peer, CapturedState captured) {}
 
     MachineWorkload(
             Supplier<? extends M> fresh,
             Function<RandomGenerator, byte[]> requests,
             int payloadBytesMax,
-            Function<? super M, byte[]> digest,
-            boolean snapshotsAreDigests,
+            Function<M, CapturedState> capture,
             List<Consumer<? super M>> each,
             List<Consumer<? super List<M>>> atEnd,
             UnreadBytesWarning unreadBytes,
@@ -57,8 +55,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         this.fresh = fresh;
         this.requests = requests;
         this.payloadBytesMax = payloadBytesMax;
-        this.digest = digest;
-        this.snapshotsAreDigests = snapshotsAreDigests;
+        this.capture = capture;
         this.each = List.copyOf(each);
         this.atEnd = List.copyOf(atEnd);
     }
@@ -100,7 +97,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
 
     /** Like {@link #callApplication}, but also rejects a null result. */
     @SuppressWarnings("ConstantConditions") // application code may return null
-    private static <T> T callNonNull(String what, Supplier<T> call) {
+    static <T> T callNonNull(String what, Supplier<T> call) {
         T answer = callApplication(what, call);
         if (answer == null) {
             throw new Violation("StateMachine", "null", what + " returned null");
@@ -120,13 +117,8 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         return callNonNull("stateMachine(...)", fresh::get);
     }
 
-    byte[] digest(M machine) {
-        return callNonNull(snapshotsAreDigests ? "snapshot()" : "digest(...)", () -> digest.apply(machine));
-    }
-
-    /** Whether states are compared by snapshot bytes, in which case a restored instance must write identical bytes. */
-    boolean snapshotsAreDigests() {
-        return snapshotsAreDigests;
+    CapturedState capture(M machine) {
+        return callApplication("snapshot()", () -> capture.apply(machine));
     }
 
     void check(PeerId peer, M machine, Zxid after) {
@@ -167,14 +159,15 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     }
 
     /** Compares a peer's state with the first state recorded at the same zxid. */
-    void compare(PeerId peer, Zxid at, byte[] state) {
+    void compare(PeerId peer, Zxid at, CapturedState state) {
         State before = states.putIfAbsent(at, new State(peer, state));
-        if (before != null && !Arrays.equals(before.digest, state)) {
+        String difference = before == null ? null : state.difference(before.captured);
+        if (before != null && difference != null) {
             throw new Violation(
                     "Determinism",
                     "peers",
                     "at " + at + " peer " + peer + " has a different state from peer " + before.peer + ": "
-                            + Bytes.difference(state, before.digest) + "; both have applied the same transactions. "
+                            + difference + "; both have applied the same transactions. "
                             + GuardedMachine.ADVICE);
         }
     }
@@ -201,16 +194,16 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         M again = fresh();
         history.forEach(transaction -> callApplication(
                 "apply, during the replay after the run,", () -> again.apply(GuardedMachine.copyOf(transaction))));
-        byte[] state = digest(again);
+        CapturedState state = capture(again);
         machines.forEach((peer, machine) -> {
-            byte[] theirs = digest(machine.machine());
-            if (!machine.at().isBefore(last) && !Arrays.equals(state, theirs)) {
+            String difference = state.difference(capture(machine.machine()));
+            if (!machine.at().isBefore(last) && difference != null) {
                 throw new Violation(
                         "Determinism",
                         "once more",
                         "replaying all " + history.size()
                                 + " transactions after the run gives a different state from peer " + peer + ": "
-                                + Bytes.difference(state, theirs) + ". " + GuardedMachine.ADVICE);
+                                + difference + ". " + GuardedMachine.ADVICE);
             }
         });
     }

@@ -1,6 +1,8 @@
 package io.zab.testkit;
 
+import io.zab.Codec;
 import io.zab.StateMachine;
+import io.zab.TypedStateMachine;
 import io.zab.testkit.run.Campaign;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Plan;
@@ -11,6 +13,7 @@ import io.zab.testkit.sim.Options;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *         .build()
  *         .run(100); // seeds 1 to 100; a second or two
  * }</pre>
+ *
+ * <p>For a {@link TypedStateMachine}, start with {@link #typed}.
  *
  * <p>A run checks the library's invariants, your own checks, and that the state machine is <b>deterministic</b>:
  *
@@ -59,6 +64,20 @@ public final class Simulation<M extends StateMachine> {
      */
     public static SimulationBuilder<StateMachine> builder() {
         return new SimulationBuilder<>();
+    }
+
+    /**
+     * Creates a builder for a typed state machine. {@link TypedSimulationBuilder#commands} is required.
+     *
+     * @param <C> the type of the commands
+     * @param <S> the type of the state machine
+     * @param codec the codec of the state machine's mount
+     * @param fresh creates a new state machine in its initial state
+     * @return a builder with default settings
+     */
+    public static <C, S extends TypedStateMachine<C, ?>> TypedSimulationBuilder<C, S> typed(
+            Codec<C> codec, Supplier<S> fresh) {
+        return new TypedSimulationBuilder<>(codec, fresh);
     }
 
     /**

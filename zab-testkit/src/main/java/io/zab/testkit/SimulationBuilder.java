@@ -1,6 +1,8 @@
 package io.zab.testkit;
 
 import io.zab.StateMachine;
+import io.zab.testkit.internal.Bytes;
+import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.run.Plan;
 import io.zab.testkit.sim.Fault;
 import io.zab.testkit.sim.Setup;
@@ -257,15 +259,15 @@ public final class SimulationBuilder<M extends StateMachine> {
             throw new IllegalStateException("call build() first");
         }
         return new MachineWorkload<M>(
-                fresh,
-                next,
-                payloadBytesMax,
-                digest == null ? Bytes::ofSnapshot : digest,
-                digest == null,
-                each,
-                atEnd,
-                unreadBytes,
-                transactions);
+                fresh, next, payloadBytesMax, this::capture, each, atEnd, unreadBytes, transactions);
+    }
+
+    private CapturedState capture(M of) {
+        Function<M, byte[]> own = digest;
+        if (own != null) {
+            return new CapturedState(MachineWorkload.callNonNull("digest(...)", () -> own.apply(of)));
+        }
+        return of instanceof TypedAdapter<?> typed ? typed.capture() : new CapturedState(Bytes.ofSnapshot(of));
     }
 
     int threads() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.testkit.internal.Bytes;
 import io.zab.testkit.sim.Fault;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -5,6 +5,7 @@ import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.protocol.DriverControl;
 import io.zab.protocol.PeerSettings;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ final class ClusterNodes<T extends @Nullable Object> {
     private final Roster roster;
     private final BiFunction<Integer, ZabNodeBuilder, T> setup;
     private final ClusterNetwork network;
+    private final AppliedTransactions transactions = new AppliedTransactions();
 
     /** Each node's latest incarnation. Readable without the lock, because callbacks may run during a kill. */
     private final Map<Integer, Incarnation<T>> nodes = new ConcurrentSkipListMap<>();
@@ -131,6 +133,7 @@ final class ClusterNodes<T extends @Nullable Object> {
         learnVoters();
         roster.configure(id, builder);
         ZabNode node = builder.transport(transport).start();
+        ((DriverControl) node).observeTransactions(transactions::add);
         nodes.put(id, new Incarnation<>(builder, node, transport, value));
     }
 
@@ -216,6 +219,10 @@ final class ClusterNodes<T extends @Nullable Object> {
         closed = true;
         killAll();
         deleteRestored();
+    }
+
+    AppliedTransactions transactions() {
+        return transactions;
     }
 
     Zxid appliedByEnded() {

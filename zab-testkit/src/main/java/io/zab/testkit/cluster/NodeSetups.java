@@ -27,6 +27,12 @@ final class NodeSetups {
             throw new ParameterResolutionException("@ZabCluster cannot tell what the nodes should run. Give the"
                     + " parameter a type argument, as in TestCluster<MyStateMachine>, or " + USE_FACTORY);
         }
+        // The testkit does not depend on zab-embedded.
+        if (type.getName().equals("io.zab.embedded.Zab") || type.getName().equals("io.zab.recipes.Recipes")) {
+            throw new ParameterResolutionException("@ZabCluster cannot create a " + type.getSimpleName()
+                    + ". Use a TestCluster<Coordination>, and pass cluster.get(id) to code that takes Recipes. For code"
+                    + " that takes a Zab, call Zab.of(cluster.node(id), cluster.get(id))");
+        }
         Optional<Method> mount = ReflectionSupport.findMethod(type, "mount")
                 .filter(method -> method.getReturnType() == Mount.class && !isStatic(method));
         if (mount.isEmpty() && !StateMachine.class.isAssignableFrom(type)) {

@@ -1,14 +1,22 @@
 package io.zab.testkit.cluster;
 
+import io.zab.Snapshot;
+import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.testkit.internal.CapturedState;
+import io.zab.testkit.internal.Replica;
+import io.zab.testkit.internal.SnapshotChecker;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The assertions of a {@link TestCluster} about its nodes' states. */
 final class ReplicaChecks {
-    private record NodeState(int id, Zxid zxid, List<CapturedState> states) {}
+    private record NodeState(int id, Zxid zxid, Map<String, CapturedState> states) {}
 
     private final ClusterNodes<?> nodes;
     private final ClusterWaits waits;
@@ -31,43 +39,91 @@ final class ReplicaChecks {
     }
 
     private static void assertAgree(NodeState first, NodeState second) {
-        for (CapturedState one : first.states()) {
-            for (CapturedState other : second.states()) {
-                boolean comparable = one.name.equals(other.name)
-                        && one.digestVersion == other.digestVersion
-                        && one.isCompared()
-                        && other.isCompared();
-                String difference = comparable && !one.hasSameDigest(other) ? one.difference(other) : null;
-                if (difference != null) {
-                    throw new AssertionError("Nodes " + first.id() + " and " + second.id() + " disagree on " + one.name
-                            + " at " + first.zxid() + ": " + difference
-                            + ". apply must depend only on the state and the transaction");
-                }
+        first.states().forEach((name, one) -> {
+            CapturedState other = second.states().get(name);
+            String difference = other == null || one.hasSameDigest(other) ? null : one.difference(other);
+            if (difference != null) {
+                throw new AssertionError(
+                        "Nodes " + first.id() + " and " + second.id() + " disagree on " + name + " at " + first.zxid()
+                                + ": " + difference + ". apply must depend only on the state and the transaction");
             }
-        }
+        });
     }
 
     void assertSurviveRestore() {
         for (NodeState node : captureAtOneZxid()) {
-            List<Replica> copies = Replica.allOf(nodes.setUpUnstarted(node.id()));
-            for (CapturedState state : node.states()) {
-                Replica copy = copies.stream()
-                        .filter(each -> each.name().equals(state.name))
-                        .findAny()
-                        .orElseThrow(() -> new AssertionError("The setup function no longer adds " + state.name));
-                assertRestores(node, state, copy, "a restore", "snapshot must write, and restore must set, all state");
-                assertRestores(node, state, copy, "a second restore", "restore must discard the earlier state");
-            }
+            node.states().forEach((name, state) -> new Copies(node.id(), name).check(state));
         }
     }
 
-    private static void assertRestores(NodeState node, CapturedState state, Replica copy, String step, String rule) {
-        copy.restore(state.snapshot);
-        CapturedState restored = new CapturedState(copy);
-        String difference = state.digestVersion == restored.digestVersion ? state.difference(restored) : null;
-        if (difference != null) {
-            throw new AssertionError("On node " + node.id() + ", " + state.name + " differs before and after " + step
-                    + ": " + difference + ". " + rule);
+    /** Checks one state machine of one node on new instances, so that the node is not changed. */
+    private final class Copies extends SnapshotChecker<Replica> {
+        private final int node;
+        private final String name;
+
+        Copies(int node, String name) {
+            this.node = node;
+            this.name = name;
+        }
+
+        void check(CapturedState state) {
+            Replica copy = checkRestore(state.snapshot(), state);
+            checkRestoreReplaces(copy, state.snapshot());
+            if (!copy.isBuiltIn()) {
+                checkRestoreClears(copy);
+                checkViews(fresh());
+            }
+        }
+
+        /** Applies the test's transactions again while views are open. The views get rarer as the state grows. */
+        private void checkViews(Replica copy) {
+            List<Transaction> history = nodes.transactions().of(copy.id());
+            boolean applied = true;
+            for (int from = 0, to = 1; applied && from < history.size(); from = to, to += 1 + to / 16) {
+                Supplier<byte[]> view = holdView(copy);
+                applied = tryApply(copy, history.subList(from, Math.min(to, history.size())));
+                var unused = view.get();
+            }
+        }
+
+        /** A failure proves nothing: the copy has no node, and lacks any state that came from a backup. */
+        private boolean tryApply(Replica copy, List<Transaction> transactions) {
+            try {
+                for (Transaction transaction : transactions) {
+                    var unused = copy.applier().apply(transaction);
+                }
+                return true;
+            } catch (RuntimeException | AssertionError e) {
+                return false;
+            }
+        }
+
+        @Override
+        protected Replica fresh() {
+            return Replica.allOf(nodes.setUpUnstarted(node)).stream()
+                    .filter(each -> each.name().equals(name))
+                    .findAny()
+                    .orElseThrow(() -> new AssertionError("The setup function no longer adds " + name));
+        }
+
+        @Override
+        protected Snapshot view(Replica replica) {
+            return replica.snapshot().get();
+        }
+
+        @Override
+        protected void restore(Replica replica, byte[] snapshot) {
+            replica.restore(snapshot);
+        }
+
+        @Override
+        protected CapturedState capture(Replica replica) {
+            return new CapturedState(replica);
+        }
+
+        @Override
+        protected AssertionError failure(Rule rule, String message) {
+            return new AssertionError("On node " + node + ", in " + name + ", " + message);
         }
     }
 
@@ -89,10 +145,10 @@ final class ReplicaChecks {
     private CompletableFuture<NodeState> capture(int id) {
         Incarnation<?> running = nodes.incarnation(id);
         List<Replica> replicas = Replica.allOf(running.builder());
-        return running.node()
-                .readLocal(() -> new NodeState(
-                        id,
-                        running.node().status().appliedZxid(),
-                        replicas.stream().map(CapturedState::new).toList()));
+        return running.node().readLocal(() -> {
+            Map<String, CapturedState> states = new LinkedHashMap<>();
+            replicas.forEach(replica -> states.put(replica.name(), new CapturedState(replica)));
+            return new NodeState(id, running.node().status().appliedZxid(), states);
+        });
     }
 }

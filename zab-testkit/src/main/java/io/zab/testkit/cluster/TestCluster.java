@@ -382,8 +382,10 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * Asserts that every state machine and mount of each running node has the same state after a snapshot and a
      * restore. Call it after commands that change every field. It first waits like {@link #awaitConverged}.
      *
-     * <p>The nodes are not changed. The setup function runs once more for each, with a builder that is never started,
-     * and the new state machines restore the snapshots twice.
+     * <p>The nodes are not changed. The setup function runs several more times, with builders that are never started.
+     * The new state machines restore the nodes' snapshots, and then that of the initial state, which finds a {@code restore}
+     * that does not clear. They also apply the test's transactions, up to the first 10,000 or 8 MiB, while a snapshot is
+     * open. That finds a snapshot that reads the live state.
      *
      * <p>A state machine's own {@linkplain io.zab.ComparableState#replicaDigest digest} decides, so state that it omits
      * is not checked. Without one, the fields are compared recursively, which also finds a field that the snapshot

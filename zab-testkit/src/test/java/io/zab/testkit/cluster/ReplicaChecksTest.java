@@ -31,6 +31,9 @@ class ReplicaChecksTest {
         RESTORE_DROPS,
         RESTORE_STOPS,
         RESTORE_ADDS,
+        RESTORE_OVERWRITES,
+        LIVE_FIELD,
+        LIVE_MAP,
         SNAPSHOT_OMITS
     }
 
@@ -58,7 +61,7 @@ class ReplicaChecksTest {
 
         @Override
         public Snapshot snapshot() {
-            Map<Long, Long> view = new LinkedHashMap<>(counts);
+            Map<Long, Long> view = bug == Bug.LIVE_MAP ? counts : new LinkedHashMap<>(counts);
             long lastView = last;
             return out -> {
                 out.writeInt(view.size());
@@ -67,18 +70,18 @@ class ReplicaChecksTest {
                     out.writeLong(entry.getValue());
                 }
                 if (bug != Bug.SNAPSHOT_OMITS) {
-                    out.writeLong(lastView);
+                    out.writeLong(bug == Bug.LIVE_FIELD ? last : lastView);
                 }
             };
         }
 
         @Override
         public void restore(DataInputStream in) throws IOException {
-            if (bug != Bug.RESTORE_ADDS) {
+            if (bug != Bug.RESTORE_ADDS && bug != Bug.RESTORE_OVERWRITES) {
                 counts.clear();
             }
             for (int left = in.readInt(); left > 0; left--) {
-                counts.merge(in.readLong(), in.readLong(), Long::sum);
+                counts.merge(in.readLong(), in.readLong(), (old, read) -> bug == Bug.RESTORE_ADDS ? old + read : read);
             }
             if (bug == Bug.RESTORE_DROPS) {
                 in.skipNBytes(Long.BYTES);
@@ -131,7 +134,10 @@ class ReplicaChecksTest {
         "RESTORE_DROPS, this.last is 17 and 0",
         "SNAPSHOT_OMITS, this.last is 17 and 0",
         "RESTORE_STOPS, 8 bytes unread",
-        "RESTORE_ADDS, a second restore"
+        "RESTORE_ADDS, restore must replace the whole state",
+        "RESTORE_OVERWRITES, restore must replace the whole state",
+        "LIVE_FIELD, immutable view",
+        "LIVE_MAP, immutable view"
     })
     void findsStateThatDoesNotSurviveARestore(Bug bug, String message) {
         try (var cluster = start(bug, DEFAULT)) {

@@ -1,4 +1,4 @@
-package io.zab.testkit;
+package io.zab.testkit.internal;
 
 import io.zab.Snapshot;
 import io.zab.StateMachine;
@@ -9,10 +9,10 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /** Serializes snapshots and compares the resulting bytes. */
-final class Bytes {
+public final class Bytes {
     private Bytes() {}
 
-    static byte[] ofSnapshot(StateMachine machine) {
+    public static byte[] ofSnapshot(StateMachine machine) {
         return written(machine.snapshot());
     }
 

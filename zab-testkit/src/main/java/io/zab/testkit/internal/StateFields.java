@@ -1,4 +1,4 @@
-package io.zab.testkit.cluster;
+package io.zab.testkit.internal;
 
 import io.zab.Codec;
 import io.zab.Mount;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The values that a state machine's fields lead to, by path. The order of maps and sets makes no difference. */
-final class StateFields {
+public final class StateFields {
     private static final int DEPTH_MAX = 500;
     private static final int VALUES_MAX = 2_000_000;
     private static final int SHOWN_CHARS_MAX = 200;
@@ -41,6 +41,16 @@ final class StateFields {
 
     StateFields(Object machine) {
         add("this", machine, values);
+    }
+
+    /** Returns a text that is the same for values with the same content, such as a command's results. */
+    public static String describe(@Nullable Object value) {
+        return new StateFields(List.of()).flatten(value);
+    }
+
+    @Override
+    public String toString() {
+        return values.toString();
     }
 
     /** Returns false if a field was transient, or had a type whose content is unknown. */

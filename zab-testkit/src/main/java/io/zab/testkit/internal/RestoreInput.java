@@ -1,13 +1,13 @@
-package io.zab.testkit;
+package io.zab.testkit.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
 /** A snapshot's bytes, behaving like the stream that a node passes to {@code restore}: without mark and reset. */
-final class RestoreInput extends InputStream {
+public final class RestoreInput extends InputStream {
     private final ByteArrayInputStream bytes;
 
-    RestoreInput(byte[] snapshot) {
+    public RestoreInput(byte[] snapshot) {
         bytes = new ByteArrayInputStream(snapshot);
     }
 

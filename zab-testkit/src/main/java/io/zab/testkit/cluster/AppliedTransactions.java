@@ -1,0 +1,45 @@
+package io.zab.testkit.cluster;
+
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.testkit.internal.Replica;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The first transactions that a cluster's nodes have applied to the application's state machines. Thread-safe. */
+final class AppliedTransactions {
+    private static final int COUNT_MAX = 10_000;
+    private static final int BYTES_MAX = 8 << 20;
+
+    private record Entry(int mount, Transaction transaction) {}
+
+    private final SortedMap<Zxid, Entry> entries = new TreeMap<>();
+    private long bytes;
+
+    synchronized void add(Transaction applied, int mount) {
+        boolean full = entries.size() >= COUNT_MAX || bytes >= BYTES_MAX;
+        if (full || mount > Replica.APPLICATION_ID_MAX || entries.containsKey(applied.zxid())) {
+            return;
+        }
+        // The payload is a view of a much larger array.
+        byte[] copy = new byte[applied.payload().limit()];
+        applied.payload().get(0, copy);
+        bytes += copy.length;
+        entries.put(applied.zxid(), new Entry(mount, withPayload(applied, ByteBuffer.wrap(copy))));
+    }
+
+    synchronized List<Transaction> of(int mount) {
+        return entries.values().stream()
+                .filter(entry -> entry.mount() == mount)
+                .map(entry ->
+                        withPayload(entry.transaction(), entry.transaction().payload()))
+                .toList();
+    }
+
+    private static Transaction withPayload(Transaction transaction, ByteBuffer payload) {
+        return new Transaction(
+                transaction.zxid(), transaction.proposer(), transaction.leaderTime(), payload.asReadOnlyBuffer());
+    }
+}

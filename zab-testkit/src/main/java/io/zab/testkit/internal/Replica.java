@@ -1,0 +1,96 @@
+package io.zab.testkit.internal;
+
+import io.zab.Codec;
+import io.zab.ComparableState;
+import io.zab.Mount;
+import io.zab.Snapshot;
+import io.zab.StateMachine;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import io.zab.ZabNodeBuilder;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One instance of a state machine, typed or not.
+ *
+ * @param id the mount's id, or 0 for an untyped state machine
+ */
+public record Replica(
+        int id,
+        String name,
+        ComparableState machine,
+        Function<Transaction, @Nullable Object> applier,
+        Supplier<Snapshot> snapshot,
+        Loader loader) {
+    public static final int APPLICATION_ID_MAX = 255;
+
+    public interface Loader {
+        void restore(DataInputStream in) throws IOException;
+    }
+
+    public static <C> Replica typed(int id, String name, Codec<C> codec, TypedStateMachine<C, ?> machine) {
+        Function<Transaction, @Nullable Object> applier = transaction -> {
+            try {
+                return machine.apply(codec.decodePayload(transaction.payload().duplicate()), transaction);
+            } catch (IOException e) {
+                throw new UncheckedIOException("the codec cannot decode a command that it has encoded: " + e, e);
+            }
+        };
+        return new Replica(id, name, machine, applier, machine::snapshot, machine::restore);
+    }
+
+    /** Uses reflection, because the API deliberately gives no access to a state machine outside a read. */
+    @SuppressWarnings("unchecked") // A mount ties the codec to the state machine's command type.
+    public static List<Replica> allOf(ZabNodeBuilder builder) {
+        Object options = Objects.requireNonNull(field(builder, "options"));
+        List<Replica> all = new ArrayList<>();
+        if (field(options, "stateMachine") instanceof StateMachine machine) {
+            all.add(new Replica(0, "the state machine", machine, machine::apply, machine::snapshot, machine::restore));
+        }
+        for (Object each : (List<?>) Objects.requireNonNull(field(options, "mounts"))) {
+            Mount<?, ?, ?> mount = (Mount<?, ?, ?>) each;
+            var codec = (Codec<Object>) Objects.requireNonNull(field(mount, "codec"));
+            var machine = (TypedStateMachine<Object, ?>) Objects.requireNonNull(field(mount, "machine"));
+            all.add(typed(mount.id(), mount.toString(), codec, machine));
+        }
+        return all;
+    }
+
+    private static @Nullable Object field(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Use the same version of zab-testkit and zab-core", e);
+        }
+    }
+
+    /** Returns whether it is one of zab's mounts, whose fields also hold the node's local state. */
+    public boolean isBuiltIn() {
+        return id > APPLICATION_ID_MAX;
+    }
+
+    /** Restores a snapshot, and requires that all of it is read. */
+    public void restore(byte[] bytes) {
+        RestoreInput in = new RestoreInput(bytes);
+        try {
+            loader.restore(new DataInputStream(in));
+        } catch (IOException | RuntimeException e) {
+            throw new AssertionError("restore of " + name + " cannot read its own snapshot: " + e, e);
+        }
+        if (in.available() > 0) {
+            throw new AssertionError("restore of " + name + " left " + in.available()
+                    + " bytes unread. Read everything that the snapshot writes");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.zab.testkit.internal;
+
+import io.zab.Snapshot;
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/**
+ * Checks the rules of {@code snapshot} and {@code restore}. A subclass provides the instances, and turns a finding into its
+ * tool's failure.
+ *
+ * @param <M> an instance of the state machine
+ */
+public abstract class SnapshotChecker<M> {
+    public enum Rule {
+        VIEW_IS_UNCHANGING(
+                "snapshot() must return an immutable view or a copy, because apply continues during the write"),
+        RESTORE_IS_COMPLETE("snapshot must write, and restore must set, all state"),
+        RESTORE_REPLACES("restore must replace the whole state, so clear it first");
+
+        private final String text;
+
+        Rule(String text) {
+            this.text = text;
+        }
+    }
+
+    protected abstract M fresh();
+
+    protected abstract Snapshot view(M machine);
+
+    protected abstract void restore(M machine, byte[] snapshot);
+
+    protected abstract CapturedState capture(M machine);
+
+    protected abstract AssertionError failure(Rule rule, String message);
+
+    protected byte[] write(Snapshot view) {
+        return Bytes.written(view);
+    }
+
+    public final byte[] snapshotOf(M machine) {
+        return write(view(machine));
+    }
+
+    /** Takes a view. After further commands, the result writes it and checks that it still holds the earlier state. */
+    public final Supplier<byte[]> holdView(M machine) {
+        byte[] now = snapshotOf(machine);
+        Snapshot view = view(machine);
+        return () -> {
+            byte[] later = write(view);
+            // Equal states may write different bytes.
+            if (!Arrays.equals(now, later)) {
+                CapturedState expected = capture(restored(now));
+                CapturedState actual;
+                try {
+                    actual = capture(restored(later));
+                } catch (AssertionError unreadable) {
+                    actual = new CapturedState(later);
+                    expected = new CapturedState(now);
+                }
+                requireEqual(expected, actual, Rule.VIEW_IS_UNCHANGING, "a snapshot changed before it was written");
+            }
+            return later;
+        };
+    }
+
+    /** Returns a new instance that has restored {@code snapshot}, which must give it {@code state}. */
+    public final M checkRestore(byte[] snapshot, CapturedState state) {
+        M copy = restored(snapshot);
+        requireEqual(state, capture(copy), Rule.RESTORE_IS_COMPLETE, "the state differs before and after a restore");
+        return copy;
+    }
+
+    /** Restores {@code snapshot} into an instance that has state, which must then equal a new instance that restored it. */
+    public final void checkRestoreReplaces(M used, byte[] snapshot) {
+        restore(used, snapshot);
+        requireEqual(
+                capture(used),
+                capture(restored(snapshot)),
+                Rule.RESTORE_REPLACES,
+                "a used and a new instance differ after restoring the same snapshot");
+    }
+
+    /** Like {@link #checkRestoreReplaces}, with the initial state. A later snapshot may overwrite all that is left over. */
+    public final void checkRestoreClears(M used) {
+        checkRestoreReplaces(used, snapshotOf(fresh()));
+    }
+
+    private M restored(byte[] snapshot) {
+        M copy = fresh();
+        restore(copy, snapshot);
+        return copy;
+    }
+
+    private void requireEqual(CapturedState one, CapturedState other, Rule rule, String finding) {
+        String difference = one.difference(other);
+        if (difference != null) {
+            throw failure(rule, finding + ": " + difference + ". " + rule.text);
+        }
+    }
+}
