@@ -46,7 +46,7 @@ class ConfigurationStorePageTest {
     void valueIsReadUpdatedAndRolledBack(TestCluster<Coordination> cluster) throws Exception {
         Coordination zab = cluster.get(1);
 
-        TypedConfig<Long> limits = zab.config().as(Codec.longs());
+        TypedConfig<Long> limits = zab.config().as(TextCodecs.longs());
         limits.put("limits/requests", 100L).get();
 
         TypedEntry<Long> seen = limits.get("limits/requests").get().orElseThrow();

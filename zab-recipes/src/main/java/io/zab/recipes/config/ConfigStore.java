@@ -109,7 +109,7 @@ public interface ConfigStore {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement setting()");
     }
 
-    /** Returns a view that encodes and decodes values. */
+    /** Returns a view that encodes and decodes values. Use {@link TextCodecs} if operators read or write them. */
     default <T> TypedConfig<T> as(Codec<T> codec) {
         return new TypedConfig<>(this, codec);
     }

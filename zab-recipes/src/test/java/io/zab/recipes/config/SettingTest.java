@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.zab.Codec;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
@@ -17,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 class SettingTest {
@@ -42,6 +48,43 @@ class SettingTest {
         put(zab, "many");
         assertThat(limit.get()).as("the deleted value does not return").isEqualTo(10);
         assertThat(zab.mount().activeVersion()).isPositive();
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void warnsOnlyIfTextAndBinaryCodecsAreMixed(TestCluster<Coordination> cluster) throws Exception {
+        ConfigStore config = cluster.get(1).inNamespace("shop").config();
+        config.as(TextCodecs.longs()).put("text", 10_000_000L).get();
+        config.as(Codec.longs()).put("number", 10_000_000L).get();
+        config.as(Codec.strings()).put("name", "shop").get();
+        Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Level before = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        try {
+            config.setting("text", TextCodecs.longs(), 1L).get();
+            config.setting("number", Codec.longs(), 1L).get();
+            config.setting("name", Codec.strings(), "").get();
+
+            config.setting("text", Codec.longs(), 1L).get();
+            TypedConfig<Long> binary = config.as(Codec.longs());
+            binary.get("text").get();
+            binary.get("text").get();
+            config.setting("name", TextCodecs.strings(), "").get();
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("misread"))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("text\"", "Use TextCodecs"),
+                        line -> assertThat(line).contains("A configuration value", "Use TextCodecs"),
+                        line -> assertThat(line).contains("name\"", "Codec.strings()"));
     }
 
     @Test

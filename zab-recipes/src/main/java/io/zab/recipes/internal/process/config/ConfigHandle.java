@@ -11,6 +11,7 @@ import io.zab.recipes.config.Registration;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
+import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Answer;
@@ -200,9 +201,15 @@ public final class ConfigHandle implements ConfigStore {
     }
 
     @Override
+    public <T> TypedConfig<T> as(Codec<T> codec) {
+        return ConfigStore.super.as(new MismatchWarningCodec<>(codec, "A configuration value"));
+    }
+
+    @Override
     public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
         Checks.require(Checks.name("key", key));
-        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, codec, defaultValue);
+        Codec<T> checked = new MismatchWarningCodec<>(codec, "The setting " + Checks.quote(key));
+        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, checked, defaultValue);
         if (client.isRemote()) {
             client.runLocked(() -> subscriptions.add(key, setting));
         }

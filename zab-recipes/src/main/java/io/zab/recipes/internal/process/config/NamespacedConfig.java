@@ -8,6 +8,7 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Txn;
+import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Checks;
@@ -125,6 +126,11 @@ public final class NamespacedConfig implements ConfigStore {
     @Override
     public Registration register(String key, byte[] value) {
         return store.register(full(key), value);
+    }
+
+    @Override
+    public <T> TypedConfig<T> as(Codec<T> codec) {
+        return ConfigStore.super.as(new MismatchWarningCodec<>(codec, "A configuration value"));
     }
 
     @Override
