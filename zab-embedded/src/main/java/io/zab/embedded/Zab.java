@@ -17,6 +17,7 @@ import io.zab.embedded.internal.Values;
 import io.zab.embedded.internal.backup.ScheduledBackups;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
+import io.zab.recipes.Recipes;
 import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
@@ -56,7 +57,7 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>The recipes' methods are those of {@link Coordination}. Each way to start has a variant that passes the node's
+ * <p>The recipes' methods are those of {@link Recipes}. Each way to start has a variant that passes the node's
  * builder to a function just before the start, to add mounts, a state machine or a listener. A client has no builder,
  * so those variants refuse {@code zab.servers}. A start that fails throws
  * {@link StartException} and leaves nothing running.
@@ -66,7 +67,7 @@ import java.util.function.Consumer;
  * such a hook to also free its holds at once and transfer its leadership. {@link System#exit} does not wait for background
  * work, so call {@code close()} before it.
  */
-public final class Zab implements AutoCloseable {
+public final class Zab implements Recipes, AutoCloseable {
     private static final Consumer<ZabNodeBuilder> NO_SETUP = builder -> {};
 
     /** Starts the work that {@link #finishBackgroundWork()} ends. */
@@ -277,107 +278,107 @@ public final class Zab implements AutoCloseable {
         return recipes;
     }
 
-    /** See {@link Coordination#inNamespace(String)}. */
+    @Override
     public Coordination inNamespace(String namespace) {
         return own.inNamespace(namespace);
     }
 
-    /** See {@link Coordination#fullName(String)}. */
+    @Override
     public String fullName(String name) {
         return own.fullName(name);
     }
 
-    /** See {@link Coordination#lock(String)}. */
+    @Override
     public FencedLock lock(String name) {
         return recipes.lock(name);
     }
 
-    /** See {@link Coordination#readWriteLock(String)}. */
+    @Override
     public FencedReadWriteLock readWriteLock(String name) {
         return recipes.readWriteLock(name);
     }
 
-    /** See {@link Coordination#semaphore(String, int)}. */
+    @Override
     public FencedSemaphore semaphore(String name, int permits) {
         return recipes.semaphore(name, permits);
     }
 
-    /** See {@link Coordination#election(String)}. */
+    @Override
     public Election election(String name) {
         return recipes.election(name);
     }
 
-    /** See {@link Coordination#queue(String, Codec)}. */
+    @Override
     public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
         return queue(name, codec, QueueOptions.defaults());
     }
 
-    /** See {@link Coordination#queue(String, Codec, QueueOptions)}. */
+    @Override
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
         return own.queue(name, codec, options);
     }
 
-    /** See {@link Coordination#config()}. */
+    @Override
     public ConfigStore config() {
         return recipes.config();
     }
 
-    /** See {@link Coordination#workGroup(String)}. */
+    @Override
     public WorkGroup workGroup(String name) {
         return own.workGroup(name);
     }
 
-    /** See {@link Coordination#workGroup(String, WorkOptions)}. */
+    @Override
     public WorkGroup workGroup(String name, WorkOptions options) {
         return own.workGroup(name, options);
     }
 
-    /** See {@link Coordination#job(String, Schedule)}. */
+    @Override
     public Job job(String name, Schedule schedule) {
         return job(name, schedule, JobOptions.defaults());
     }
 
-    /** See {@link Coordination#job(String, Schedule, JobOptions)}. */
+    @Override
     public Job job(String name, Schedule schedule, JobOptions options) {
         return own.job(name, schedule, options);
     }
 
-    /** See {@link Coordination#jobControl(String)}. */
+    @Override
     public JobControl jobControl(String name) {
         return recipes.jobControl(name);
     }
 
-    /** See {@link Coordination#counter(String)}. */
+    @Override
     public Counter counter(String name) {
         return recipes.counter(name);
     }
 
-    /** See {@link Coordination#latch(String, int)}. */
+    @Override
     public Latch latch(String name, int count) {
         return recipes.latch(name, count);
     }
 
-    /** See {@link Coordination#barrier(String, int)}. */
+    @Override
     public Barrier barrier(String name, int parties) {
         return recipes.barrier(name, parties);
     }
 
-    /** See {@link Coordination#overview()}. */
+    @Override
     public Overview overview() {
         return recipes.overview();
     }
 
-    /** See {@link Coordination#overview(Set)}. */
+    @Override
     public Overview overview(Set<String> names) {
         return recipes.overview(names);
     }
 
-    /** See {@link Coordination#limitBytes()}. */
+    @Override
     public long limitBytes() {
         return recipes.limitBytes();
     }
 
-    /** See {@link Coordination#usedBytes()}. */
+    @Override
     public long usedBytes() {
         return recipes.usedBytes();
     }

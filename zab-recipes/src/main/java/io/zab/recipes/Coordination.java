@@ -77,7 +77,7 @@ import org.jspecify.annotations.Nullable;
  * while the executor is blocked. A callback that waits in {@code allOf} or on a latch needs a free thread in your
  * executor.
  */
-public final class Coordination {
+public final class Coordination implements Recipes {
     static {
         Engine.setLookup(zab -> zab.engine);
     }
@@ -133,118 +133,107 @@ public final class Coordination {
         return mount;
     }
 
-    /**
-     * Returns a view of the recipes of another {@linkplain CoordinationOptions#namespace(String) namespace}, for example to
-     * send to another service's queue. Namespaces do not nest.
-     *
-     * @param namespace empty for the view that takes full names, as a service without a namespace does
-     * @throws IllegalArgumentException if the namespace is invalid
-     */
+    @Override
     public Coordination inNamespace(String namespace) {
         return new Coordination(engine, mount, scope, new Namespace(namespace));
     }
 
-    /** Returns the name under which the cluster stores a recipe of this namespace, such as {@code shop:orders}. */
+    @Override
     public String fullName(String name) {
         return namespace.full(name);
     }
 
-    /** Returns the exclusive lock with this name. */
+    @Override
     public FencedLock lock(String name) {
         return engine.lock(full(name));
     }
 
-    /** Returns the read-write lock with this name. */
+    @Override
     public FencedReadWriteLock readWriteLock(String name) {
         return engine.readWriteLock(full(name));
     }
 
-    /** Returns the semaphore with this name. All its users must name the same number of permits, at least 1. */
+    @Override
     public FencedSemaphore semaphore(String name, int permits) {
         return engine.semaphore(full(name), permits);
     }
 
-    /** Returns the election with this name. It is independent of which node leads the cluster. */
+    @Override
     public Election election(String name) {
         return engine.election(full(name));
     }
 
-    /** Returns the queue with this name and the default options. */
+    @Override
     public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
         return queue(name, codec, QueueOptions.defaults());
     }
 
-    /** Returns the queue with this name. The options apply to the requests of this handle. */
+    @Override
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
         return engine.queue(full(name), codec, options, scope);
     }
 
-    /** Returns the configuration store. In a namespace, it has only that namespace's keys. */
+    @Override
     public ConfigStore config() {
         return engine.config(namespace);
     }
 
-    /** Returns the work group with this name and the default options. */
+    @Override
     public WorkGroup workGroup(String name) {
         return workGroup(name, WorkOptions.defaults());
     }
 
-    /** Returns the work group with this name. All its users must name the same leader reserve and rest time. */
+    @Override
     public WorkGroup workGroup(String name, WorkOptions options) {
         return engine.workGroup(full(name), options, scope);
     }
 
-    /** Returns the job with this name and the default options. */
+    @Override
     public Job job(String name, Schedule schedule) {
         return job(name, schedule, JobOptions.defaults());
     }
 
-    /** Returns the job with this name. If nodes run it with different schedules, the newest one applies. */
+    @Override
     public Job job(String name, Schedule schedule, JobOptions options) {
         return engine.job(namespace, name, schedule, options, scope);
     }
 
-    /** Returns a handle that reads, triggers and pauses the job with this name, whichever nodes run it. */
+    @Override
     public JobControl jobControl(String name) {
         return engine.jobControl(namespace, name);
     }
 
-    /** Returns the counter with this name. */
+    @Override
     public Counter counter(String name) {
         return engine.counter(full(name));
     }
 
-    /** Returns the latch with this name, which opens after {@code count} distinct participants have counted down. */
+    @Override
     public Latch latch(String name, int count) {
         return engine.latch(full(name), count);
     }
 
-    /** Returns the barrier with this name, which trips each time that {@code parties} callers have arrived. */
+    @Override
     public Barrier barrier(String name, int parties) {
         return engine.barrier(full(name), parties);
     }
 
-    /**
-     * Returns the locks, queues, work groups and jobs as this node has applied them. The call uses only local state, so it
-     * also works without a quorum, before the node has started and after it has stopped. Its cost grows with the number
-     * of lock requests, queues, workers and jobs, but not with the number of messages. In a namespace, it lists only that
-     * namespace's recipes, but the totals cover the cluster.
-     */
+    @Override
     public Overview overview() {
         return engine.overviewOf(namespace, null);
     }
 
-    /** Like {@link #overview()}, but lists only the recipes with these names. The totals still cover all recipes. */
+    @Override
     public Overview overview(Set<String> names) {
         return engine.overviewOf(namespace, Set.copyOf(names));
     }
 
-    /** Returns the lowest of the cluster's memory budget, what the voters' heaps hold, and what this node's heap holds. */
+    @Override
     public long limitBytes() {
         return engine.limitBytes();
     }
 
-    /** Returns how much of {@link #limitBytes} is in use, as far as this node knows. It can exceed that limit. */
+    @Override
     public long usedBytes() {
         return engine.usedBytes();
     }

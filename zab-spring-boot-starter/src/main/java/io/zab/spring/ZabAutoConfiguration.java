@@ -40,6 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -184,6 +185,7 @@ public final class ZabAutoConfiguration {
 
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
+    @Fallback // A bean that asks for Recipes gets the Coordination.
     @DependsOn(TemplateConfiguration.BUFFER)
     Zab zabEmbedded(Backend backend) {
         return Zab.wrap(backend);

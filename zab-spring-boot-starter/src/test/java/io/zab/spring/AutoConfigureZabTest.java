@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.embedded.Zab;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Recipes;
 import io.zab.zookeeper.ZkServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -103,6 +105,13 @@ class AutoConfigureZabTest {
             tests.forEach(test -> test.markApplicationContextDirty(null));
         }
         assertThat(directories).allSatisfy(directory -> assertThat(directory).doesNotExist());
+    }
+
+    @Test
+    void recipesCanBeInjectedAlthoughTwoBeansImplementThem() {
+        var context = load(Production.class).getApplicationContext();
+
+        assertThat(context.getBean(Recipes.class)).isSameAs(context.getBean(Coordination.class));
     }
 
     private static TestContext load(Class<?> testClass) {

@@ -3,7 +3,6 @@ package io.zab.examples.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.Change;

@@ -13,6 +13,7 @@ import io.zab.embedded.Cron;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
+import io.zab.recipes.Recipes;
 import io.zab.recipes.job.Schedule;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
@@ -93,6 +94,16 @@ class EmbedPageTest {
         cluster.kill(1);
 
         assertThat(second.counter("invoices").get().get()).isEqualTo(1);
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void serviceThatTakesRecipesRunsOnAZabAndOnATestNode(TestCluster<Coordination> cluster) throws Exception {
+        try (Zab zab = Zab.inMemory()) {
+            for (Recipes recipes : new Recipes[] {zab, cluster.get(1)}) {
+                assertThat(recipes.counter("invoices").addAndGet(1).get()).isEqualTo(1);
+            }
+        }
     }
 
     @Test

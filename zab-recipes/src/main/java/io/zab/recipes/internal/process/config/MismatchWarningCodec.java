@@ -33,9 +33,11 @@ final class MismatchWarningCodec<T> implements Codec<T> {
         T value = codec.decode(bytes);
         Class<?> type = codec.getClass();
         if (type.getPackageName().equals(Codec.class.getPackageName()) && isText(bytes)) {
-            warn("looks like text, but was read with a binary codec. Use TextCodecs for a value that is written as text");
+            warn(
+                    "looks like text, but was read with a binary codec. Use TextCodecs for a value that is written as text");
         } else if (type.getEnclosingClass() == TextCodecs.class && hasLengthPrefix(bytes)) {
-            warn("looks like a value of Codec.strings(), but was read with TextCodecs. Use the same codec on both sides");
+            warn(
+                    "looks like a value of Codec.strings(), but was read with TextCodecs. Use the same codec on both sides");
         }
         return value;
     }
