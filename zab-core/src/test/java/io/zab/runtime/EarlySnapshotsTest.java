@@ -126,8 +126,12 @@ class EarlySnapshotsTest {
         state.disk.complete(null);
         first.join();
 
-        cluster.await("the second snapshot", () -> state.written.lastIndexOf(0L) > state.written.indexOf(4 * MESSAGE_BYTES));
-        assertThat(state.written).as("after the trial snapshot").endsWith(4 * MESSAGE_BYTES, 0L).hasSizeLessThan(4);
+        cluster.await(
+                "the second snapshot", () -> state.written.lastIndexOf(0L) > state.written.indexOf(4 * MESSAGE_BYTES));
+        assertThat(state.written)
+                .as("after the trial snapshot")
+                .endsWith(4 * MESSAGE_BYTES, 0L)
+                .hasSizeLessThan(4);
     }
 
     @Test
