@@ -1379,6 +1379,8 @@ components:
       properties:
         job: {type: string}
         schedule: {type: string}
+        scheduleText: {type: string}
+        application: {type: string, description: Only in the list.}
         nodes: {type: array, items: {type: integer}}
         paused: {type: boolean}
         runningOn: {type: [integer, 'null']}
