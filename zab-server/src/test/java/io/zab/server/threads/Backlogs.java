@@ -19,15 +19,7 @@ final class Backlogs {
     static void fill(OperatedRun run, int id, SplittableRandom choices) {
         run.serve();
         boolean quota = choices.nextBoolean();
-        run.retry(
-                "LimitIsSet",
-                deadline -> new Operations(run.recipes(id), "test")
-                        .perform(
-                                quota ? OperatorAction.QUOTA : OperatorAction.BUDGET,
-                                quota ? "mail" : "",
-                                Operations.ABSENT,
-                                Operations.ABSENT,
-                                "1MB"));
+        run.retry("LimitIsSet", deadline -> setLimit(run, id, quota, "1MB"));
         for (int size : new int[] {MESSAGE.length, 5000, 500}) {
             run.retry(
                     "FullClusterRefuses",
@@ -40,6 +32,23 @@ final class Backlogs {
         run.retry(
                 "LocksWorkWhenFull",
                 deadline -> run.recipes(id).config().put("mail:shedlock/locks/report", new byte[2000]));
+    }
+
+    static CompletableFuture<?> setLimit(OperatedRun run, int id, boolean quota, String size) {
+        return new Operations(run.recipes(id), "test")
+                .perform(
+                        quota ? OperatorAction.QUOTA : OperatorAction.BUDGET,
+                        quota ? "mail" : "",
+                        Operations.ABSENT,
+                        Operations.ABSENT,
+                        size);
+    }
+
+    static void expectHeldBudget(OperatedRun run, int id) {
+        run.retry(
+                "HeldCallNamesTheStep",
+                deadline -> setLimit(run, id, false, "1MB").handle((done, failure) -> String.valueOf(failure)),
+                failure -> failure.contains("zab finish-upgrade"));
     }
 
     static void drain(OperatedRun run, int id) {

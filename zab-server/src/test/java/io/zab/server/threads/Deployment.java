@@ -3,12 +3,14 @@ package io.zab.server.threads;
 import io.zab.Mount;
 import io.zab.Storage;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.NodeSettings;
 import io.zab.embedded.internal.TransportSettings;
 import io.zab.embedded.internal.Values;
+import io.zab.recipes.Coordination;
 import io.zab.storage.Disk;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** What an operator has installed: each machine's disk, release and peer list. It starts nodes as the launchers do. */
@@ -36,7 +39,7 @@ final class Deployment {
     private final boolean waitsForRoom;
 
     // A machine without an entry above gets this release, and lists these voters.
-    Release release = Release.FIRST;
+    Release release;
     List<Integer> voters = List.of(1, 2, 3);
 
     String cluster;
@@ -49,6 +52,7 @@ final class Deployment {
         this.snapshotTransactions = 32 << random.nextInt(3);
         this.fewRequests = random.nextBoolean();
         this.waitsForRoom = random.nextBoolean();
+        this.release = Release.FIRST.withPreviousZab(random.nextInt(3) == 0);
     }
 
     Release releaseOf(int id) {
@@ -57,13 +61,32 @@ final class Deployment {
 
     ManagedNode start(int id, Incarnation process, Transport transport, Mount<?, ?, ?> account) {
         var network = new TransportSettings(NettyTransport.builder(), transport, null);
-        return new NodeSettings(settings(id), ZabNode.builder(), network).start(builder -> {
+        NodeSettings settings = new NodeSettings(settings(id), ZabNode.builder(), network);
+        Consumer<ZabNodeBuilder> setup = builder -> {
             builder.stateMachine(process.ledger).listener(process).mount(account);
             if (id != STATELESS) {
                 builder.storage(storageOn(process.disk.forNode()));
                 releaseOf(id).newOtherMounts().forEach(builder::mount);
             }
-        });
+        };
+        if (!releaseOf(id).previousZab()) {
+            return settings.start(setup);
+        }
+        Coordination recipes = Coordination.create(settings.recipes());
+        setup.accept(settings.builder().mount(withPreviousVersion(recipes.mount())));
+        return new ManagedNode(settings.builder().transport(transport).start(), recipes, transport);
+    }
+
+    /** The public API offers only the newest version of the recipes. */
+    private static Mount<?, ?, ?> withPreviousVersion(Mount<?, ?, ?> mount) {
+        try {
+            var version = Mount.class.getDeclaredField("version");
+            version.setAccessible(true);
+            version.setInt(mount, mount.version() - 1);
+            return mount;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Mount has no field for its version", e);
+        }
     }
 
     private Values settings(int id) {
@@ -86,6 +109,7 @@ final class Deployment {
             values.set(Key.PAYLOAD_MAX, releaseOf(id).payloadMib() + "MB");
         }
         values.set(Key.MEMORY_BUDGET, releaseOf(id).budgetMib() + "MB");
+        values.set(Key.HEAP_CAPACITY, releaseOf(id).heapMib() + "MB");
         if (holdsUpgrades) {
             values.set(Key.HOLD_UPGRADES, "true");
         }

@@ -3,6 +3,7 @@ package io.zab.server.threads;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.state.Feature;
 import io.zab.server.threads.Operation.Kind;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;
@@ -57,8 +58,31 @@ final class OperatedRun extends ThreadedRun {
         Stream.of(Deployment.OBSERVER, Deployment.STATELESS)
                 .filter(id -> random.nextBoolean())
                 .forEach(this::restart);
-        services.deploy(0);
-        services.deploy(1);
+        if (deployment.release.previousZab()) {
+            rollouts.upgradeZabAndHold(random.split());
+        }
+        deployService(0);
+        deployService(1);
+    }
+
+    private void deployService(int choice) {
+        if (isActive(Feature.CLIENTS)) {
+            services.deploy(choice);
+        }
+    }
+
+    boolean isActive(Feature feature) {
+        return !rollouts.holdsZab()
+                || feature.version() < recipes(deployment.voters.get(0)).mount().version();
+    }
+
+    /** Finishes a held upgrade of zab if the cluster has no budget before that. */
+    private void needBudget(int id) {
+        if (!isActive(Feature.BUDGET)) {
+            serve();
+            Backlogs.expectHeldBudget(this, id);
+            rollouts.finishUpgrade();
+        }
     }
 
     @Override
@@ -99,14 +123,22 @@ final class OperatedRun extends ThreadedRun {
             }
             case REPLACE_DISK -> replaceDisk(withDisk);
             case OBSERVER -> replaceObserver(observer, choices);
-            case CLIENT -> services.deploy(operation.node());
+            case CLIENT -> deployService(operation.node());
             case OUTAGE -> outage(voter, choices);
             case BACK_UP -> restores.backUp(repairs.isWrong(withDisk) ? correctVoterOtherThan(withDisk) : withDisk);
             case RESTORE, SALVAGE -> {
                 repairs.repairWrongNode();
                 restores.restore(voter, operation.kind() == Kind.SALVAGE, choices);
             }
-            case FILL -> Backlogs.fill(this, correctVoterOtherThan(voter), choices);
+            case FILL -> {
+                needBudget(correctVoterOtherThan(voter));
+                Backlogs.fill(this, correctVoterOtherThan(voter), choices);
+            }
+            case SMALL_CANARY, SMALL_HEAPS -> {
+                repairs.repairWrongNode();
+                needBudget(voter);
+                new SmallHeaps(this).deployAndUndo(voter, operation.kind() == Kind.SMALL_HEAPS, choices);
+            }
             case DRAIN -> Backlogs.drain(this, correctVoterOtherThan(voter));
             case MISTAKES -> Mistakes.make(this, any, restores.newPath());
             case DISK_LOW -> inject(operation.kind(), withDisk, choices);
@@ -207,6 +239,9 @@ final class OperatedRun extends ThreadedRun {
     void finish() {
         repairs.repairWrongNode();
         serve();
+        if (rollouts.holdsZab()) {
+            rollouts.finishUpgrade();
+        }
         long jobRuns = workload.jobRuns();
         int voter = deployment.voters.get(0);
         supervise("EveryFutureEnds", workload::hasAnsweredAll);

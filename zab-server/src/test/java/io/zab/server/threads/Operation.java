@@ -52,7 +52,9 @@ record Operation(Kind kind, int node, int variant) {
         WRONG_VOTER,
         UNDO_PAYLOAD,
         UNDO_MOUNT,
-        STALE_LIST;
+        STALE_LIST,
+        SMALL_CANARY,
+        SMALL_HEAPS;
 
         static Set<Kind> faults() {
             return EnumSet.range(RESTART, EXECUTOR_ENDS);

@@ -12,27 +12,45 @@ import java.util.stream.Stream;
  *
  * @param version the version of the account's mount
  * @param extraMounts the ids of further mounts, to which nothing writes
+ * @param heapMib the state that a node's heap holds
+ * @param previousZab whether the recipes' mount has the version before today's
  * @param wrong whether the account computes a wrong state
  */
-record Release(int version, List<Integer> extraMounts, int payloadMib, int budgetMib, boolean wrong) {
+record Release(
+        int version,
+        List<Integer> extraMounts,
+        int payloadMib,
+        int budgetMib,
+        int heapMib,
+        boolean previousZab,
+        boolean wrong) {
     /** Has the memory budget that results from the Kubernetes manifest. */
-    static final Release FIRST = new Release(1, List.of(), 2, 307, false);
+    static final Release FIRST = new Release(1, List.of(), 2, 307, 16, false, false);
 
     Release withNextVersion() {
-        return new Release(version + 1, extraMounts, payloadMib, budgetMib, wrong);
+        return new Release(version + 1, extraMounts, payloadMib, budgetMib, heapMib, previousZab, wrong);
     }
 
     Release withMount(int id) {
-        return new Release(
-                version, Stream.concat(extraMounts.stream(), Stream.of(id)).toList(), payloadMib, budgetMib, wrong);
+        List<Integer> mounts =
+                Stream.concat(extraMounts.stream(), Stream.of(id)).toList();
+        return new Release(version, mounts, payloadMib, budgetMib, heapMib, previousZab, wrong);
     }
 
     Release withLimits(int newPayloadMib, int newBudgetMib) {
-        return new Release(version, extraMounts, newPayloadMib, newBudgetMib, wrong);
+        return new Release(version, extraMounts, newPayloadMib, newBudgetMib, heapMib, previousZab, wrong);
+    }
+
+    Release withHeap(int newHeapMib) {
+        return new Release(version, extraMounts, payloadMib, budgetMib, newHeapMib, previousZab, wrong);
+    }
+
+    Release withPreviousZab(boolean previous) {
+        return new Release(version, extraMounts, payloadMib, budgetMib, heapMib, previous, wrong);
     }
 
     Release withBug() {
-        return new Release(version, extraMounts, payloadMib, budgetMib, true);
+        return new Release(version, extraMounts, payloadMib, budgetMib, heapMib, previousZab, true);
     }
 
     Mount<Long, Long, Account> newAccount() {

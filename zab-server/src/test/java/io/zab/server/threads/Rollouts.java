@@ -1,5 +1,6 @@
 package io.zab.server.threads;
 
+import io.zab.Mount;
 import io.zab.StartException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,22 +16,43 @@ final class Rollouts {
     /** No id is used twice, because a mount becomes active once every voter has run with it. */
     private int lastMount = 1;
 
+    private boolean holdsZab;
+
     Rollouts(OperatedRun run) {
         this.run = run;
     }
 
+    /** Returns whether the recipes still have their previous version. */
+    boolean holdsZab() {
+        return holdsZab;
+    }
+
+    void upgradeZabAndHold(SplittableRandom choices) {
+        Mount<?, ?, ?> previous = run.recipes(1).mount();
+        run.supervise("ClusterStarts", () -> previous.activeVersion() == previous.version());
+        holdsZab = true;
+        run.deployment.holdsUpgrades = true;
+        rollOut(run.deployment.release.withPreviousZab(false), choices);
+    }
+
     void upgrade(SplittableRandom choices) {
         Release current = run.deployment.release;
-        Release next = switch (choices.nextInt(3)) {
+        Release next = switch (choices.nextInt(4)) {
             case 0 -> current.withNextVersion();
             case 1 -> current.withMount(++lastMount);
+            case 2 -> current.withHeap(8 << choices.nextInt(4));
             default -> current.withLimits(Math.min(4, current.payloadMib() + 1), choices.nextInt(307, 400));
         };
         run.serve();
-        rollOut("RolloutCompletes", next, choices);
-        run.deployment.release = next;
-        run.deployment.releases.clear();
+        rollOut(next, choices);
+        finishUpgrade();
+    }
+
+    void finishUpgrade() {
+        Release next = run.deployment.release;
         int voter = run.correctVoterOtherThan(0);
+        run.order.check(
+                !holdsZab || !hasNewestRecipes(voter), "HeldUpgradeWaits", "node %d has the newest recipes", voter);
         if (run.deployment.holdsUpgrades) {
             run.retry(
                     "ReleaseBecomesActive", deadline -> run.node(voter).admin().finishUpgrade(deadline));
@@ -38,21 +60,35 @@ final class Rollouts {
         run.supervise(
                 "ReleaseBecomesActive",
                 () -> run.activeVersion(voter) == next.version()
+                        && hasNewestRecipes(voter)
                         && run.node(voter).payloadBytesMax() == next.payloadMib() << 20);
+        if (holdsZab) {
+            holdsZab = false;
+            run.services.deploy(0);
+            run.services.deploy(1);
+        }
+    }
+
+    private boolean hasNewestRecipes(int id) {
+        Mount<?, ?, ?> recipes = run.recipes(id).mount();
+        return recipes.activeVersion() == recipes.version();
     }
 
     /** Observers go first, because one that returns with a lower version than the active one stops. */
-    private void rollOut(String invariant, Release release, SplittableRandom choices) {
+    private void rollOut(Release release, SplittableRandom choices) {
         for (int id : List.copyOf(run.incarnations.descendingKeySet())) {
             run.burst(choices);
             run.deploy(id, release);
-            run.awaitReady(invariant, id);
+            run.awaitReady("RolloutCompletes", id);
         }
+        run.deployment.release = release;
+        run.deployment.releases.clear();
     }
 
     void undoCanary(int id, SplittableRandom choices) {
         run.serve();
-        run.deploy(id, run.deployment.release.withMount(++lastMount));
+        // While the upgrade of zab is held, its previous release must still start.
+        run.deploy(id, run.deployment.release.withMount(++lastMount).withPreviousZab(holdsZab));
         run.awaitReady("RolloutCompletes", id);
         run.load(choices);
         undo(List.of(id));
