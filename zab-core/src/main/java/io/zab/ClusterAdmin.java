@@ -87,6 +87,11 @@ public interface ClusterAdmin {
         return List.of();
     }
 
+    /** Returns whether a voter holds a {@linkplain #pendingUpgrade pending step} back until an operator acts. */
+    default boolean isUpgradeHeld() {
+        return false;
+    }
+
     /**
      * Takes the {@linkplain #pendingUpgrade pending steps}, including those that are {@linkplain ZabNodeBuilder#holdUpgrades
      * held back}. Call it on any node. <b>Afterwards the earlier release no longer starts.</b>

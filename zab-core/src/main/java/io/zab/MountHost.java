@@ -107,6 +107,11 @@ public interface MountHost {
         return "the version is not active yet";
     }
 
+    /** Returns why the voters hold this mount's next version back, with the remedy. It is null if they do not, or if this node is not ready. */
+    default @Nullable String heldUpgrade() {
+        return null;
+    }
+
     /** Returns whether the node's state must not be used; see {@link ClusterAdmin#suspendedReason}. */
     default boolean isSuspended() {
         return false;

@@ -102,6 +102,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+    public boolean isUpgradeHeld() {
+        return upgrades.isHeld();
+    }
+
+    @Override
     public CompletableFuture<@Nullable Void> finishUpgrade(Duration deadline) {
         return upgrades.finish(Objects.requireNonNull(deadline, "deadline"));
     }

@@ -106,6 +106,11 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public @Nullable String heldUpgrade() {
+        return board.notReadyReason() == null ? driver.control().describeHold(id) : null;
+    }
+
+    @Override
     public boolean isSuspended() {
         return board.suspendedReason() != null;
     }

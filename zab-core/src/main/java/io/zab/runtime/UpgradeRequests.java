@@ -35,6 +35,10 @@ final class UpgradeRequests {
         return control.pendingUpgrade();
     }
 
+    boolean isHeld() {
+        return control.isUpgradeHeld();
+    }
+
     synchronized CompletableFuture<@Nullable Void> finish(Duration deadline) {
         if (open.size() >= OPEN_MAX) {
             return ZabFuture.<@Nullable Void>failed(new OverloadedException(

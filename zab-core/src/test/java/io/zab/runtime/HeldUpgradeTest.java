@@ -116,10 +116,13 @@ class HeldUpgradeTest {
         start(OBSERVER, 3);
         awaitPending(OBSERVER, "version 3 of mount 300 (\"sum\") is held back");
         assertThat(hosts.get(OBSERVER).describeInactiveVersion()).contains("finish-upgrade");
+        assertThat(hosts.get(OBSERVER).heldUpgrade()).contains("finish-upgrade");
+        assertThat(node(OBSERVER).admin().isUpgradeHeld()).isTrue();
 
         node(OBSERVER).admin().finishUpgrade(LONG).join();
         assertThat(hosts.get(OBSERVER).activeVersion()).isEqualTo(3);
         assertThat(node(OBSERVER).admin().pendingUpgrade()).isEmpty();
+        assertThat(node(OBSERVER).admin().isUpgradeHeld()).isFalse();
     }
 
     @Test

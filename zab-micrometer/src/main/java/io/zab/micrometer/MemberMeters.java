@@ -42,6 +42,10 @@ final class MemberMeters {
                 "Nodes that the last comparison did not cover",
                 () -> count(admin, ReplicaComparison::unchecked));
         meters.gauge(
+                "zab.upgrade.held",
+                "1 while a step of an upgrade waits for an operator, otherwise 0",
+                () -> bit(admin.isUpgradeHeld()));
+        meters.gauge(
                 "zab.voters",
                 "Voters after the last completed change",
                 () -> admin.members().voters().size());

@@ -117,6 +117,7 @@ class MembershipMetricsTest {
             });
             cluster.await(() -> gauge(1, "zab.observers.lag") == 0);
 
+            assertThat(gauge(1, "zab.upgrade.held")).isZero();
             assertThat(gauge(1, "zab.feature.level")).isEqualTo(2);
             assertThat(meterIds()).isEqualTo(before);
             cluster.stop(1);

@@ -249,6 +249,11 @@ public final class Control {
         return upgrades.describePending();
     }
 
+    /** Returns whether a voter holds one of those steps back. Any thread. */
+    public boolean isUpgradeHeld() {
+        return upgrades.isHeld();
+    }
+
     /** Lifts the voters' holds. The answer is empty once no step is pending, or lists the obstacles at the deadline. */
     public void finishUpgrade(long deadlineNanos, Consumer<List<String>> answer) {
         upgrades.finish(deadlineNanos, answer, now);

@@ -2,6 +2,7 @@ package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.protocol.PeerStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 final class Upgrades {
     private static final long CHECK_NANOS = Control.REPEAT_NANOS / 10;
     private static final long RELEASE_NANOS = 2 * Control.REPEAT_NANOS;
+    private static final long WARNING_GAP_NANOS = Duration.ofHours(1).toNanos();
 
     /** @param seen the steps that were pending during the request, except those of mounts that this node lacks */
     private record Request(long deadlineNanos, Consumer<List<String>> answer, Map<Integer, UpgradeStep> seen) {}
@@ -31,6 +33,7 @@ final class Upgrades {
     private volatile List<UpgradeStep> pending = List.of();
     private int payloadBytes;
     private long checkAt;
+    private long warnAt;
     private long releasedUntil;
 
     Upgrades(
@@ -46,12 +49,18 @@ final class Upgrades {
         this.links = links;
         this.effects = effects;
         this.checkAt = now;
+        this.warnAt = now;
         this.releasedUntil = now;
     }
 
     /** Any thread. */
     List<String> describePending() {
         return pending.stream().map(UpgradeStep::text).toList();
+    }
+
+    /** Any thread. */
+    boolean isHeld() {
+        return pending.stream().anyMatch(UpgradeStep::held);
     }
 
     /** Makes this round decide anew, because an input may have changed what is held. */
@@ -95,7 +104,7 @@ final class Upgrades {
         } else if (now - checkAt >= 0) {
             checkAt = now + CHECK_NANOS;
             payloadBytes = clusterPayloadBytes;
-            shareOwnSteps(status, now - releasedUntil < 0);
+            shareOwnSteps(status, now);
             collectSteps(status);
             requests.removeIf(request -> answer(request, remaining(request), now));
             if (!requests.isEmpty()) {
@@ -105,13 +114,16 @@ final class Upgrades {
         }
     }
 
-    private void shareOwnSteps(PeerStatus status, boolean finishing) {
+    private void shareOwnSteps(PeerStatus status, long now) {
+        boolean finishing = now - releasedUntil < 0;
+        boolean reminds = now - warnAt >= 0;
         List<UpgradeStep> steps = policy.steps(status.members(), payloadBytes, finishing);
         for (UpgradeStep step : steps) {
             if (finishing) {
                 activations.requests.requestIfNeededFor(step.mount(), step.target());
-            } else if (step.held() && !own.contains(step)) {
-                effects.info(step.text());
+            } else if (step.held() && (reminds || !own.contains(step))) {
+                effects.warn(step.text());
+                warnAt = now + WARNING_GAP_NANOS;
             }
         }
         own = steps;

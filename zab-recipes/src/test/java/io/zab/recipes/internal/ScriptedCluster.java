@@ -70,6 +70,9 @@ public final class ScriptedCluster {
 
     public String clusterId = "first";
 
+    /** Why the voters hold the next version back; null if an older node delays it. */
+    public String hold;
+
     private int version;
     private long now;
     private long epoch;
@@ -200,6 +203,16 @@ public final class ScriptedCluster {
         @Override
         public int activeVersion() {
             return version;
+        }
+
+        @Override
+        public String heldUpgrade() {
+            return version < ReplicatedState.VERSION ? hold : null;
+        }
+
+        @Override
+        public String describeInactiveVersion() {
+            return hold == null ? RecipeHost.super.describeInactiveVersion() : hold;
         }
 
         @Override

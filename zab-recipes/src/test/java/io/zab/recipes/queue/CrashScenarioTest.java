@@ -91,8 +91,8 @@ class CrashScenarioTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3", "4"})
-    void takeWithInheritedOptionsObeysTheExplicitMaxAttemptsOfTheQueue(int version) {
+    @CsvSource({"3, ', perhaps before any handler saw it'", "4, ''"})
+    void takeWithInheritedOptionsObeysTheExplicitMaxAttemptsOfTheQueue(int version, String doubt) {
         cluster = ScriptedCluster.atVersion(version);
         bounds = QueueOptions.defaults().maxAttempts(1);
         offer("a", "charge");
@@ -101,7 +101,7 @@ class CrashScenarioTest {
         crash();
 
         assertThat(take(3, "a")).isEmpty();
-        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("Its consumer crashed or was cut off");
+        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("Its consumer crashed or was cut off" + doubt);
     }
 
     @Test

@@ -104,7 +104,12 @@ public sealed interface Frame {
     record Answered(long number, long zxid, List<View> parts, boolean last) implements Frame {}
 
     @Tag(28)
-    record Bye(Reason reason, String message) implements Frame {}
+    record Bye(Reason reason, String message) implements Frame {
+        /** Protocol 1 has no reason for this case, but every server names the command. */
+        public boolean isForHeldUpgrade() {
+            return reason == Reason.UNAVAILABLE && message.contains("zab finish-upgrade");
+        }
+    }
 
     /** The constants' names are sent. */
     enum Rejection {

@@ -255,6 +255,11 @@ public final class RecipeMount extends RecipeThreads
     }
 
     @Override
+    public @Nullable String heldUpgrade() {
+        return host().heldUpgrade();
+    }
+
+    @Override
     public boolean isReachable(int peer) {
         return host().isFollowedBy(PeerId.of(peer));
     }

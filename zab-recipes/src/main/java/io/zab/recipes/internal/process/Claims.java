@@ -239,7 +239,7 @@ public final class Claims {
                         + client.session().describeMissing());
     }
 
-    void failAll(RuntimeException failure) {
+    public void failAll(RuntimeException failure) {
         List<Claim> all = new ArrayList<>(sent.values());
         all.addAll(unsent);
         all.forEach(claim -> fail(claim, failure));

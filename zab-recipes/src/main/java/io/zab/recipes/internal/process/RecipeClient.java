@@ -331,7 +331,7 @@ public final class RecipeClient {
             host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
             return;
         }
-        runLocked(() -> gate(version).whenOpen(failure -> {
+        runLocked(() -> gate(version).whenOpenUnlessHeld(failure -> {
             if (failure == null) {
                 host.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
             } else {

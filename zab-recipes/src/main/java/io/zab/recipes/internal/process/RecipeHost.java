@@ -121,6 +121,11 @@ public interface RecipeHost extends Platform {
         return "the version is not active yet";
     }
 
+    /** See {@link MountHost#heldUpgrade}. */
+    default @Nullable String heldUpgrade() {
+        return null;
+    }
+
     /** On the leader: returns whether the peer follows this node and was heard from within a follower timeout. */
     boolean isReachable(int peer);
 }

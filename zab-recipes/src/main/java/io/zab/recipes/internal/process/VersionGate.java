@@ -1,10 +1,12 @@
 package io.zab.recipes.internal.process;
 
 import io.zab.DeadlinePassedException;
+import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class VersionGate {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private record Waiting(Outbox.Waiter waiter, long untilNanos) {}
+    private record Waiting(Outbox.Waiter waiter, long untilNanos, boolean failsIfHeld) {}
 
     private final RecipeClient client;
     private final int version;
@@ -40,6 +42,15 @@ public final class VersionGate {
      * it gets an exception that names the nodes which hold the version back. Waiters are called in order.
      */
     public void whenOpen(Outbox.Waiter waiter) {
+        enter(waiter, false);
+    }
+
+    /** Like {@link #whenOpen}, for a call of the application. It fails at once while the version waits for an operator. */
+    public void whenOpenUnlessHeld(Outbox.Waiter waiter) {
+        enter(waiter, true);
+    }
+
+    private void enter(Outbox.Waiter waiter, boolean failsIfHeld) {
         if (client.isClosed()) {
             waiter.done(client.closedException());
         } else if (isOpen()) {
@@ -50,7 +61,7 @@ public final class VersionGate {
         } else {
             waiting.add(new Waiting(
                     waiter,
-                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout())));
+                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout()), failsIfHeld));
             if (!polling) {
                 polling = true;
                 poll();
@@ -62,7 +73,13 @@ public final class VersionGate {
         boolean active = client.host().activeVersion() >= version;
         long now = client.scheduler().now();
         while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
-            waiting.removeFirst().waiter().done(active ? null : inactive());
+            waiting.removeFirst().waiter().done(active ? null : new DeadlinePassedException(explain(client.host().describeInactiveVersion())));
+        }
+        String hold = client.host().heldUpgrade();
+        if (hold != null) {
+            List<Waiting> calls = waiting.stream().filter(Waiting::failsIfHeld).toList();
+            waiting.removeIf(Waiting::failsIfHeld);
+            calls.forEach(call -> call.waiter().done(new NotAppliedException(explain(hold))));
         }
         polling = !waiting.isEmpty();
         if (polling) {
@@ -71,13 +88,12 @@ public final class VersionGate {
         }
     }
 
-    private DeadlinePassedException inactive() {
+    private String explain(String obstacle) {
         // A node that is not ready may not know the active version, so the release is not the cause.
         String feature = client.host().notReadyReason() == null
                 ? "this feature of zab " + release + " is unavailable, because "
                 : "";
-        return new DeadlinePassedException(
-                "Not applied: " + feature + client.host().describeInactiveVersion());
+        return "Not applied: " + feature + obstacle;
     }
 
     void failAll(RuntimeException failure) {

@@ -154,6 +154,13 @@ final class Commands {
                 + ". The request may be applied, at most once. Retry only if it is idempotent");
     }
 
+    /** Fails the unsent commands that have a deadline. */
+    void refuse(NotAppliedException refusal) {
+        List<Request> calls = unsent.stream().filter(Request::hasDeadline).toList();
+        calls.forEach(unsent::remove);
+        calls.forEach(command -> command.complete(null, refusal));
+    }
+
     void close(NodeClosedException closed) {
         sent.values().forEach(command -> command.complete(null, unknown("the client was closed")));
         unsent.forEach(command -> command.complete(null, closed));

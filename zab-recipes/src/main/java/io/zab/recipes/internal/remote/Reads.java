@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.remote;
 
 import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -184,6 +185,15 @@ final class Reads {
         unsent.putAll(sent);
         sent.clear();
         pump();
+    }
+
+    /** Fails the barriers and unsent queries that have a deadline. */
+    void refuse(NotAppliedException refusal) {
+        for (Map<Long, Request> requests : List.of(barriers, unsent)) {
+            List<Request> calls = requests.values().stream().filter(Request::hasDeadline).toList();
+            requests.values().removeIf(Request::hasDeadline);
+            calls.forEach(request -> request.complete(null, refusal));
+        }
     }
 
     void close(NodeClosedException closed) {

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.remote;
 
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
+import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
@@ -155,6 +156,14 @@ public final class RemoteHost implements RecipeHost {
         client().close(why);
         close();
         fail(new IllegalStateException(why));
+    }
+
+    /** Fails the waiting calls, because the cluster serves no client until an operator acts. */
+    void onUpgradeHeld(String problem) {
+        NotAppliedException refusal = new NotAppliedException("Not applied: " + problem);
+        commands.refuse(refusal);
+        reads.refuse(refusal);
+        client().claims().failAll(refusal);
     }
 
     /** Keeps this client's entry in the operators' list of instances current. */

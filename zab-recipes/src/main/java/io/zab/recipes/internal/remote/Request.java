@@ -23,6 +23,10 @@ final class Request {
         }
     }
 
+    boolean hasDeadline() {
+        return alarm != null;
+    }
+
     boolean isDone() {
         return completion == null;
     }

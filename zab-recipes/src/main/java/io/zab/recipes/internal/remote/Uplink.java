@@ -410,6 +410,9 @@ final class Uplink {
                 problem = link.address() + ": " + bye.message();
             }
             fail(bye.message());
+            if (attachments == 0 && bye.isForHeldUpgrade()) {
+                host.onUpgradeHeld(link.address() + ": " + bye.message());
+            }
         }
 
         private void failOn(Frame frame) {

@@ -118,7 +118,7 @@ public class ControlHandle implements JobControl {
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        client.gate(Feature.JOBS).whenOpen(failure -> {
+        client.gate(Feature.JOBS).whenOpenUnlessHeld(failure -> {
             if (failure == null) {
                 client.host()
                         .propose(

@@ -151,7 +151,7 @@ public final class LockRequests implements FencedSemaphore {
             if (payload == null || client.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
                 return start();
             }
-            client.runLocked(() -> client.gate(Feature.ELECTION_PAYLOADS).whenOpen(failure -> {
+            client.runLocked(() -> client.gate(Feature.ELECTION_PAYLOADS).whenOpenUnlessHeld(failure -> {
                 if (failure != null) {
                     fail(failure);
                 } else if (!future.isDone()) {

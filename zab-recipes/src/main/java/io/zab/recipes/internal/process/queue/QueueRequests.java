@@ -181,7 +181,8 @@ public final class QueueRequests {
         Message leased = taken.message();
         boolean exhausted = countsCrashes() && leased.attempts() > requested().maxAttempts() && taken.crashes() > 0;
         if (exhausted) {
-            client.outbox().send(nack(taken.id(), leased.token(), 0, QueueState.CRASHED), Outbox.Waiter.NONE);
+            String cause = QueueState.CRASHED + ", perhaps before any handler saw it";
+            client.outbox().send(nack(taken.id(), leased.token(), 0, cause), Outbox.Waiter.NONE);
         }
         return exhausted;
     }
