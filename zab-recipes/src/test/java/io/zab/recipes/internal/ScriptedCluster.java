@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
 
 /**
  * Three engines on one ideal log, with one thread and a clock that the test advances. Node 1 leads at first. The lease
@@ -99,6 +100,12 @@ public final class ScriptedCluster {
 
         public long heapBytes = Long.MAX_VALUE;
         public OptionalLong heapCapacity = OptionalLong.empty();
+        /** The heap in use after a collection; null if all of it is. */
+        public LongSupplier liveBytes;
+        /** The heap that a collection frees. */
+        public long garbageBytes;
+
+        public int collections;
         public String notReadyReason;
 
         private final int id;
@@ -160,6 +167,20 @@ public final class ScriptedCluster {
         @Override
         public long heapBytes() {
             return heapBytes;
+        }
+
+        @Override
+        public long usedHeapBytes() {
+            return liveBytes == null ? heapBytes : liveBytes.getAsLong() + garbageBytes;
+        }
+
+        @Override
+        public void collectGarbage(Runnable then) {
+            collections++;
+            callbacks.add(() -> {
+                garbageBytes = 0;
+                zab.client().runLocked(then);
+            });
         }
 
         @Override

@@ -79,7 +79,8 @@ final class BudgetWorkload implements RecipeWorkload {
             Budget.Heap heap = run.reference().state().budget().heaps().get((long) node.id());
             boolean matters = heap != null
                     || node.heapBytes / 8 < run.reference().state().budget().configured();
-            if (matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {
+            boolean unready = node.server().client().heap().outOfServiceReason().isPresent();
+            if (unready ? !Budget.Heap.TOO_SMALL.equals(heap) : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {
                 return node + " has not reported its heap";
             }
         }

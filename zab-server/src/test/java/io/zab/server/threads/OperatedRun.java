@@ -3,7 +3,7 @@ package io.zab.server.threads;
 import io.zab.ZabNode;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.state.Feature;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.server.threads.Operation.Kind;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;

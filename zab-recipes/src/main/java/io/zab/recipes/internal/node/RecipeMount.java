@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,6 +142,24 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public long heapBytes() {
         return HEAP_BYTES;
+    }
+
+    @Override
+    public long usedHeapBytes() {
+        // The heap may grow or shrink between the calls.
+        Runtime jvm = Runtime.getRuntime();
+        long total = jvm.totalMemory();
+        long free = jvm.freeMemory();
+        return Math.max(total, jvm.totalMemory()) - free;
+    }
+
+    @Override
+    public void collectGarbage(Runnable then) {
+        // A concurrent collector blocks only the caller, so that must not hold the monitor.
+        dispatchInternal(() -> {
+            System.gc();
+            post(then);
+        });
     }
 
     @Override
@@ -274,6 +293,11 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public int automaticVersionMax() {
         return 1;
+    }
+
+    @Override
+    public Optional<String> outOfServiceReason() {
+        return client.heap().outOfServiceReason();
     }
 
     @Override

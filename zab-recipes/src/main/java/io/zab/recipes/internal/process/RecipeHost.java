@@ -45,6 +45,16 @@ public interface RecipeHost extends Platform {
         return Long.MAX_VALUE;
     }
 
+    /** Returns the heap in use, including garbage. */
+    default long usedHeapBytes() {
+        return heapBytes();
+    }
+
+    /** Asks the JVM for a garbage collection. The action runs afterwards, under the monitor. */
+    default void collectGarbage(Runnable then) {
+        then.run();
+    }
+
     /** Returns the state that the heap holds, if the user has set that. */
     default OptionalLong heapCapacity() {
         return OptionalLong.empty();

@@ -46,6 +46,9 @@ public final class Budget extends RecipeState<Budget.Command> {
      * @param storeBytes how much of that the server's key-value store takes
      */
     public record Heap(long capacity, long storeBytes) {
+        /** The report of a voter that has no room for the state. It limits nothing, in any release. */
+        public static final Heap TOO_SMALL = new Heap(BYTES_MAX, 0);
+
         public long free() {
             return capacity - storeBytes;
         }
@@ -75,6 +78,19 @@ public final class Budget extends RecipeState<Budget.Command> {
 
     public long limitWith(Heap heap) {
         return Math.max(0, Math.min(configured(), heap.free() - state.overhead()));
+    }
+
+    /** Returns whether a heap holds the state, apart from what the reserve and the margin admit above its limit. */
+    public boolean holds(Heap heap) {
+        long margin = heap.capacity() / MARGIN_DIVISOR;
+        long above = state.reservedBytes() + Math.min(margin, smallNamespaces(margin));
+        return state.usage().total() - above + state.overhead() <= heap.free();
+    }
+
+    private long smallNamespaces(long margin) {
+        return state.usage().all().values().stream()
+                .mapToLong(bytes -> bytes < margin ? bytes : 0)
+                .sum();
     }
 
     public Heap smallestHeap() {
@@ -146,11 +162,7 @@ public final class Budget extends RecipeState<Budget.Command> {
         long taken = usage.total() - limit();
         if (!crowded) {
             // After a limit was lowered, the large namespaces alone can exceed it by more than the margin.
-            taken = Math.min(
-                    taken,
-                    usage.all().values().stream()
-                            .mapToLong(bytes -> bytes < margin ? bytes : 0)
-                            .sum());
+            taken = Math.min(taken, smallNamespaces(margin));
         }
         return used + moreBytes <= margin - taken - moreBytes;
     }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,6 +281,14 @@ public final class ReplicatedState {
         return bytes;
     }
 
+    /** Returns the parts of the footprint and of the server's store that are guesses, always in the same order. */
+    public long[] allowances(long storeBytes) {
+        return LongStream.concat(
+                        charged.stream().mapToLong(table -> Math.min(table.bytes(), (long) Table.ROW_BYTES * table.size())),
+                        LongStream.of(usage.padding(), storeBytes / 2))
+                .toArray();
+    }
+
     /** Counts the heap that each row of a table, or its index, takes beyond its charge; negative if it takes less. */
     public void addOverhead(Section table, long rowBytes) {
         overheads.add(() -> rowBytes * table.size());
@@ -310,6 +319,10 @@ public final class ReplicatedState {
     /** Like {@link #checkReserve(String, long)}, for growth that no namespace is charged for. */
     public @Nullable Refusal checkReserve(long moreBytes) {
         return fitsReserve(moreBytes) ? null : checkMemory(moreBytes);
+    }
+
+    long reservedBytes() {
+        return bytesOf(reserved);
     }
 
     public boolean fitsReserve(long moreBytes) {

@@ -1,0 +1,129 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.internal.process.RecipeClient;
+
+import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Knows how much state this node's heap holds: an estimate, plus a credit if the heap shows that the state takes less
+ * than it is charged.
+ *
+ * <p>The credit is at most the {@linkplain ReplicatedState#allowances allowances}, because values can share memory that they
+ * do not share after a restart. It loses the whole allowance of each removed row, so other data cannot inherit it.
+ */
+final class HeapCapacity {
+    static final long MIB = 1 << 20;
+    /** This much and a quarter of the rest are left for the program, the buffers, the change log, the reserve and the margin. */
+    private static final long BASE_BYTES = 40 * MIB;
+    /** The part of the base that an idle node uses. */
+    private static final long PROGRAM_BYTES = 16 * MIB;
+    /** A serving node asks for no collection of a larger heap, because the pause could end its session. */
+    private static final long QUICK_HEAP_BYTES = 512 * MIB;
+
+    private static final long COLLECTION_GAP_MIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long COLLECTION_GAP_MAX_NANOS = TimeUnit.MINUTES.toNanos(30);
+    /** The credit changes in steps of this part of the estimate, because a voter reports each change. */
+    private static final int CREDIT_STEPS = 64;
+
+    private final RecipeClient client;
+    private final ReplicatedState state;
+    private volatile long credit;
+    private long measuredCredit;
+    private long[] measuredAllowances = {};
+    private boolean collecting;
+    private long collectAt;
+    private long collectionGap = COLLECTION_GAP_MIN_NANOS;
+
+    HeapCapacity(RecipeClient client, ReplicatedState state) {
+        this.client = client;
+        this.state = state;
+    }
+
+    /** Any thread. */
+    long bytes() {
+        return Math.min(client.host().heapCapacity().orElse(estimate() + credit), Budget.BYTES_MAX - 1);
+    }
+
+    /** Returns a capacity that an earlier process with the same heap may have reported. */
+    long generousBytes() {
+        return bytes() + bytes() / 32 + credit / 2;
+    }
+
+    boolean hasCredit() {
+        return credit > 0;
+    }
+
+    private long heap() {
+        return Math.min(client.host().heapBytes(), Budget.BYTES_MAX);
+    }
+
+    private long estimate() {
+        return Math.max(heap() / 8, (heap() - BASE_BYTES) / 4 * 3);
+    }
+
+    /** Updates the credit. Garbage counts as used, so a measurement at any time is safe, and the best one stands. */
+    void measure(long storeBytes) {
+        if (client.host().heapCapacity().isPresent()) {
+            return;
+        }
+        long[] allowances = state.allowances(storeBytes);
+        long remaining = measuredCredit;
+        for (int i = 0; i < measuredAllowances.length; i++) {
+            remaining -= Math.max(0, measuredAllowances[i] - allowances[i]);
+        }
+        // The serial and the parallel collector keep only two thirds of the heap for old objects.
+        long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 8 * 5) - client.host().usedHeapBytes();
+        long shown = Math.min(
+                state.footprint() + storeBytes + room - estimate(),
+                Arrays.stream(allowances).sum());
+        if (shown > remaining) {
+            measuredCredit = shown;
+            measuredAllowances = allowances;
+        }
+        long step = estimate() / CREDIT_STEPS + 1;
+        long before = credit;
+        credit = Math.max(0, Math.max(shown, remaining)) / step * step;
+        if (credit > before) {
+            collectionGap = COLLECTION_GAP_MIN_NANOS;
+            collectAt = Math.min(collectAt, client.scheduler().now() + collectionGap);
+        }
+    }
+
+    /**
+     * Asks for a garbage collection if one is due and may show more room. The gaps double while the credit does not rise.
+     *
+     * @param mayPause whether the node serves nothing that a long pause would harm
+     */
+    void collectIfDue(long storeBytes, boolean mayPause, Runnable then) {
+        long now = client.scheduler().now();
+        if (collecting
+                || now < collectAt
+                || client.host().heapCapacity().isPresent()
+                || (heap() > QUICK_HEAP_BYTES && !mayPause)
+                || Arrays.stream(state.allowances(storeBytes)).sum() - credit < estimate() / 16) {
+            return;
+        }
+        collecting = true;
+        collectAt = now + collectionGap;
+        collectionGap = Math.min(2 * collectionGap, COLLECTION_GAP_MAX_NANOS);
+        client.host().collectGarbage(() -> {
+            collecting = false;
+            measure(storeBytes);
+            then.run();
+        });
+    }
+
+    boolean isCollecting() {
+        return collecting;
+    }
+
+    /** Returns a larger heap than this one, at which a state of this size causes no warning, rounded up generously. */
+    long heapMibFor(long stateBytes) {
+        // Some collectors report up to a ninth less than -Xmx.
+        long larger = heap() / 7 * 8;
+        return (Math.max(larger, stateBytes * 7 / 4 + BASE_BYTES) / (64 * MIB) + 1) * 64;
+    }
+}

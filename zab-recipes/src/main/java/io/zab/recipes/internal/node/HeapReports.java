@@ -1,0 +1,125 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.internal.process.RecipeClient;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.internal.state.Budget.Heap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which heaps limit the cluster, and proposes that to the {@link Budget}.
+ *
+ * <p>A voter that most voters exceed never brings the limit down to the present state. It reports {@link Heap#TOO_SMALL}
+ * instead. Once most voters are that small, they lower the limit, because the cluster would not survive their loss.
+ */
+final class HeapReports {
+    enum Verdict {
+        UNKNOWN,
+        FITS,
+        TOO_SMALL
+    }
+
+    /** How long a small voter's heap counts while the voter is down. It must outlast a restart. */
+    private static final long ABSENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final RecipeClient client;
+    private final Budget budget;
+    private final Map<Integer, Long> absentSince = new HashMap<>();
+    private volatile Verdict verdict = Verdict.UNKNOWN;
+    private boolean proposing;
+
+    HeapReports(RecipeClient client, Budget budget) {
+        this.client = client;
+        this.budget = budget;
+    }
+
+    /** Returns what this node has decided about its own heap as a voter. Any thread. */
+    Verdict verdict() {
+        return verdict;
+    }
+
+    /**
+     * Call it only while the state is up to date.
+     *
+     * @param generous this node's heap, with the error of its measurement added
+     */
+    void update(Heap own, Heap generous, boolean nearlyFull) {
+        if (proposing) {
+            return;
+        }
+        Set<Integer> voters = client.host().voters();
+        int self = client.settings().self().value();
+        if (voters.contains(self)) {
+            Heap reported = budget.heaps().get((long) self);
+            // A voter that limits the cluster goes on doing so when the state fills its heap.
+            boolean limits = verdict == Verdict.FITS && reported != null && !reported.equals(Heap.TOO_SMALL);
+            boolean fits = limits
+                    || !nearlyFull
+                    || (budget.limitWith(generous) >= budget.limit() && budget.holds(generous))
+                    || isUsual(self, generous.capacity(), voters);
+            verdict = fits ? Verdict.FITS : Verdict.TOO_SMALL;
+            if (fits ? isOutdated(reported, own, nearlyFull) : !Heap.TOO_SMALL.equals(reported)) {
+                propose(new Budget.Command.ReportHeap(fits ? own : Heap.TOO_SMALL));
+            }
+        } else {
+            verdict = Verdict.UNKNOWN;
+        }
+        if (client.isLeading()) {
+            forgetAbsent(self, voters);
+        } else {
+            absentSince.clear();
+        }
+    }
+
+    private boolean isOutdated(@Nullable Heap reported, Heap own, boolean nearlyFull) {
+        return reported == null
+                ? nearlyFull || own.free() < 2 * budget.configured()
+                : reported.capacity() != own.capacity()
+                        || Math.abs(reported.storeBytes() - own.storeBytes()) > own.capacity() / HeapMonitor.STORE_STEPS;
+    }
+
+    /** Returns whether most voters, including this peer, have at most this capacity or are too small. */
+    private boolean isUsual(int peer, long capacity, Set<Integer> voters) {
+        long small = voters.stream()
+                .filter(voter -> {
+                    Heap heap = budget.heaps().get((long) voter);
+                    return voter == peer || (heap != null && (heap.equals(Heap.TOO_SMALL) || heap.capacity() <= capacity));
+                })
+                .count();
+        return 2 * small > voters.size();
+    }
+
+    /** Forgets former voters, and small ones that are down. Release 0.5.0 also reported heaps that do not hold the state. */
+    private void forgetAbsent(int self, Set<Integer> voters) {
+        long now = client.scheduler().now();
+        absentSince.keySet().removeIf(peer -> !voters.contains(peer) || client.host().isReachable(peer));
+        for (var row : budget.heaps()) {
+            int peer = row.key().intValue();
+            Heap heap = row.value();
+            boolean forgets = !voters.contains(peer);
+            if (!forgets && peer != self && !heap.equals(Heap.TOO_SMALL) && !client.host().isReachable(peer)) {
+                Heap generous = new Heap(heap.capacity() + heap.capacity() / 32, heap.storeBytes());
+                boolean late = now - absentSince.computeIfAbsent(peer, any -> now) >= ABSENCE_NANOS;
+                forgets = (late || !budget.holds(generous)) && !isUsual(peer, generous.capacity(), voters);
+            }
+            if (forgets) {
+                propose(new Budget.Command.ForgetHeap(peer));
+            }
+        }
+    }
+
+    private void propose(Budget.Command command) {
+        proposing = true;
+        client.host()
+                .propose(
+                        budget.encode(command),
+                        MountHost.Lane.CONTROL,
+                        client.settings().proposeTimeout(),
+                        (result, failure) -> proposing = false);
+    }
+}

@@ -1,0 +1,272 @@
+package io.zab.recipes.internal.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Codec;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Heaps that change beside a backlog. They are so small that the estimate is an eighth of each. */
+class SmallHeapTest {
+    private static final int KIB = 1 << 10;
+    private static final Duration CHECKS = Duration.ofSeconds(3);
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+
+    private ScriptedCluster cluster = new ScriptedCluster();
+    private LongSupplier liveBytes;
+
+    private ReplicatedState state() {
+        return cluster.zab(1).client().state();
+    }
+
+    private WorkQueue<byte[]> queue() {
+        return cluster.zab(1).queue("mail:out", Codec.bytes(), QueueOptions.defaults());
+    }
+
+    private boolean accepts(int bytes) {
+        return fits(queue().offer(new byte[bytes]));
+    }
+
+    private boolean fits(CompletableFuture<?> write) {
+        cluster.advanceUntil(write);
+        if (write.isCompletedExceptionally()) {
+            assertThatThrownBy(write::join).hasCauseInstanceOf(LimitExceededException.class);
+        }
+        return !write.isCompletedExceptionally();
+    }
+
+    private void fillTo(int kib, int messageBytes) {
+        while (state().footprint() < (long) kib * KIB && accepts(messageBytes)) {}
+    }
+
+    private void startAll(int capacityKib) {
+        ALL.forEach(id -> cluster.node(id).heapBytes = 8L * capacityKib * KIB);
+        ALL.forEach(id -> cluster.node(id).liveBytes = liveBytes);
+        assertThat(accepts(1)).isTrue();
+        cluster.advance(CHECKS);
+    }
+
+    /** Restarts a node, and stops at the moment at which it has caught up. */
+    private void restart(int id, int capacityKib) {
+        cluster.restart(id);
+        ScriptedCluster.Node node = cluster.node(id);
+        node.heapBytes = 8L * capacityKib * KIB;
+        node.liveBytes = liveBytes;
+        node.garbageBytes = node.heapBytes;
+        node.notReadyReason = "it is not up to date yet";
+        cluster.run();
+        node.notReadyReason = null;
+    }
+
+    private void deploy(int id, int capacityKib) {
+        restart(id, capacityKib);
+        cluster.advance(CHECKS);
+    }
+
+    private Optional<String> problem(int id) {
+        return cluster.zab(id).client().heap().outOfServiceReason();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 480, 550})
+    void canaryWithoutRoomIsNeverReadyAndLowersNoLimit(int capacityKib) {
+        startAll(1000);
+        fillTo(500, 10_000);
+
+        restart(3, capacityKib);
+        assertThat(problem(3)).isPresent();
+        cluster.advance(CHECKS);
+        assertThat(problem(3)).get().asString().contains("at least -Xmx");
+        fillTo(700, 10_000);
+        cluster.node(3).connected = false;
+        fillTo(2000, 10_000);
+
+        assertThat(state().footprint()).isBetween(980L * KIB, 1001L * KIB);
+        assertThat(List.of(problem(1), problem(2))).allMatch(Optional::isEmpty);
+    }
+
+    @Test
+    void canaryOfAFullClusterIsNotReadyButItsEarlierHeapIs() {
+        startAll(1000);
+        fillTo(2000, 10_000);
+        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[40_000]))).isTrue();
+
+        deploy(3, 900);
+        assertThat(problem(3)).isPresent();
+        deploy(3, 1000);
+        assertThat(problem(3)).isEmpty();
+    }
+
+    @Test
+    void canaryBecomesReadyAndLimitsTheClusterOnceTheBacklogIsGone() {
+        startAll(1000);
+        cluster.await(cluster.zab(1).config().put("mail:large", new byte[200_000]));
+        deploy(3, 150);
+        assertThat(problem(3)).isPresent();
+
+        cluster.await(cluster.zab(1).config().delete("mail:large"));
+        cluster.advance(CHECKS);
+
+        assertThat(problem(3)).isEmpty();
+        assertThat(state().budget().limitingVoter()).isEqualTo(3);
+    }
+
+    @Test
+    void smallestVoterOfAFullClusterKeepsItsLimitAcrossARestart() {
+        startAll(1000);
+        deploy(3, 400);
+        fillTo(2000, 5000);
+        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[20_000]))).isTrue();
+        cluster.node(3).connected = false;
+        cluster.advance(Duration.ofSeconds(30));
+        assertThat(accepts(5000)).isFalse();
+
+        deploy(3, 400);
+
+        assertThat(problem(3)).isEmpty();
+        assertThat(accepts(5000)).isFalse();
+    }
+
+    @Test
+    void smallVoterThatStaysDownStopsLimitingAndMustFitWhenItReturns() {
+        startAll(1000);
+        deploy(3, 400);
+        cluster.node(3).connected = false;
+        cluster.node(3).notReadyReason = "it has no leader";
+        cluster.advance(Duration.ofSeconds(305));
+        fillTo(500, 10_000);
+
+        cluster.node(3).connected = true;
+        cluster.run();
+        cluster.node(3).notReadyReason = null;
+        cluster.advance(CHECKS);
+
+        assertThat(problem(3)).isPresent();
+        assertThat(accepts(10_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportOfAnEarlierReleaseThatDoesNotHoldTheStateEnds(boolean returns) {
+        startAll(1000);
+        fillTo(440, 10_000);
+        var report = new Budget.Command.ReportHeap(new Budget.Heap(400 * KIB, 0));
+        cluster.await(cluster.zab(3).client().submit(null, state().budget(), report, done -> done));
+        assertThat(accepts(10)).isFalse();
+
+        restart(3, 400);
+        cluster.node(3).connected = returns;
+        cluster.advance(CHECKS);
+
+        assertThat(accepts(10_000)).isTrue();
+    }
+
+    @Test
+    void votersThatAreMostlyTooSmallServeAndRefuseNewData() {
+        startAll(1000);
+        fillTo(500, 10_000);
+
+        deploy(3, 400);
+        deploy(2, 400);
+
+        assertThat(ALL).allMatch(id -> problem(id).isEmpty());
+        assertThat(accepts(10)).isFalse();
+    }
+
+    @Test
+    void clusterThatIsTooSmallAtItsUpgradeServesAndRefusesNewData() {
+        cluster = ScriptedCluster.atVersion(3);
+        startAll(400);
+        fillTo(500, 10_000);
+        cluster.advance(CHECKS);
+        assertThat(ALL).allMatch(id -> problem(id).isEmpty());
+
+        cluster.completeUpgrade();
+        cluster.advance(Duration.ofMillis(300));
+
+        assertThat(ALL).allMatch(id -> problem(id).isEmpty());
+        assertThat(accepts(10)).isFalse();
+    }
+
+    @Test
+    void smallObserverStaysReadyUntilItBecomesAVoter() {
+        cluster.voters = Set.of(1, 2);
+        startAll(1000);
+        fillTo(500, 10_000);
+        deploy(3, 400);
+        assertThat(problem(3)).isEmpty();
+
+        cluster.voters = Set.of(1, 2, 3);
+        assertThat(problem(3)).isPresent();
+        cluster.advance(CHECKS);
+        assertThat(accepts(10_000)).isTrue();
+    }
+
+    /** Upgrades a backlog of small messages that is a fifth above the estimate, and takes half of its charges. */
+    private void upgradeBacklogThatFits() {
+        cluster = ScriptedCluster.atVersion(3);
+        liveBytes = () -> 2000 * KIB + state().footprint() / 2 - 400 * KIB;
+        startAll(400);
+        ALL.forEach(id -> cluster.node(id).garbageBytes = 3200 * KIB);
+        fillTo(480, 100);
+        cluster.completeUpgrade();
+        cluster.advance(CHECKS);
+    }
+
+    @Test
+    void heapThatShowsRoomAcceptsMoreThanTheEstimateAndStillFillsUp() {
+        upgradeBacklogThatFits();
+        assertThat(accepts(100)).isTrue();
+
+        for (int round = 0; round < 10; round++) {
+            fillTo(2000, 100);
+            cluster.advance(CHECKS);
+        }
+        assertThat(state().footprint()).isBetween(700L * KIB, 800L * KIB);
+
+        deploy(3, 400);
+        assertThat(problem(3)).isEmpty();
+        int collections = cluster.node(1).collections;
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(cluster.node(1).collections - collections).isLessThan(7);
+    }
+
+    @Test
+    void otherDataDoesNotInheritTheRoomOfSmallMessages() {
+        upgradeBacklogThatFits();
+        ALL.forEach(id -> cluster.node(id).liveBytes = null);
+        for (int left = cluster.await(queue().stats()).ready(); left > 0; left--) {
+            cluster.await(cluster.await(queue().take(CHECKS, CHECKS)).orElseThrow().ack());
+        }
+
+        fillTo(2000, 10_000);
+
+        assertThat(state().footprint()).isLessThan(440L * KIB);
+    }
+
+    @Test
+    void valuesThatShareMemoryEarnNoRoom() {
+        liveBytes = () -> 0;
+        startAll(400);
+        for (int round = 0; round < 5; round++) {
+            fillTo(2000, 20_000);
+            cluster.advance(CHECKS);
+        }
+
+        assertThat(state().footprint()).isLessThan(425L * KIB);
+    }
+}
