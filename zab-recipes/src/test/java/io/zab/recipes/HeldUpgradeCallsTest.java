@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
-import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
@@ -37,12 +37,16 @@ class HeldUpgradeCallsTest {
         Engine zab = cluster.zab(2);
 
         assertRefusedAtOnce(zab.election("chief").withPayload("address").campaign());
-        assertRefusedAtOnce(zab.job("report", Schedule.every(Duration.ofHours(1)), JobOptions.defaults()).pause());
-        assertRefusedAtOnce(zab.queue("mail", Codec.strings(), QueueOptions.defaults()).cancel(1));
+        assertRefusedAtOnce(zab.job("report", Schedule.every(Duration.ofHours(1)), JobOptions.defaults())
+                .pause());
+        assertRefusedAtOnce(
+                zab.queue("mail", Codec.strings(), QueueOptions.defaults()).cancel(1));
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
 
         cluster.completeUpgrade();
-        assertThat(cluster.await(zab.election("chief").withPayload("address").campaign()).isValid()).isTrue();
+        assertThat(cluster.await(zab.election("chief").withPayload("address").campaign())
+                        .isValid())
+                .isTrue();
     }
 
     @Test
@@ -53,7 +57,8 @@ class HeldUpgradeCallsTest {
         assertRefusedAtOnce(zab.config().put("key", new byte[1]));
         assertRefusedAtOnce(zab.config().get("key"));
         assertRefusedAtOnce(zab.lock("lock").acquire());
-        assertRefusedAtOnce(zab.queue("mail", Codec.strings(), QueueOptions.defaults()).offer("hello"));
+        assertRefusedAtOnce(
+                zab.queue("mail", Codec.strings(), QueueOptions.defaults()).offer("hello"));
 
         cluster.completeUpgrade();
         assertThat(cluster.await(zab.config().get("key"))).isEmpty();

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +46,9 @@ public final class ScriptedCluster {
     public static final Duration LEASE = Duration.ofSeconds(3);
     /** What a correct wall clock shows at first. */
     public static final Instant START = Instant.parse("2030-01-01T00:00:00.500Z");
+
+    /** Replaces the newest version; see {@code AtPreviousVersion}. */
+    static final ThreadLocal<Integer> DEFAULT_VERSION = new InheritableThreadLocal<>();
 
     private static final long STEP_NANOS = 10_000_000;
 
@@ -336,7 +340,7 @@ public final class ScriptedCluster {
     }
 
     public ScriptedCluster(boolean fastRelease) {
-        this(fastRelease, ReplicatedState.VERSION);
+        this(fastRelease, Objects.requireNonNullElse(DEFAULT_VERSION.get(), ReplicatedState.VERSION));
     }
 
     private ScriptedCluster(boolean fastRelease, int version) {

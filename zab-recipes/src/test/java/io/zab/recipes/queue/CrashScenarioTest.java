@@ -101,7 +101,9 @@ class CrashScenarioTest {
         crash();
 
         assertThat(take(3, "a")).isEmpty();
-        assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("Its consumer crashed or was cut off" + doubt);
+        assertThat(dead("a"))
+                .extracting(DeadLetter::cause)
+                .containsExactly("Its consumer crashed or was cut off" + doubt);
     }
 
     @Test

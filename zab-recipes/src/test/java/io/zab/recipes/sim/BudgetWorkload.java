@@ -80,7 +80,9 @@ final class BudgetWorkload implements RecipeWorkload {
             boolean matters = heap != null
                     || node.heapBytes / 8 < run.reference().state().budget().configured();
             boolean unready = node.server().client().heap().outOfServiceReason().isPresent();
-            if (unready ? !Budget.Heap.TOO_SMALL.equals(heap) : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {
+            if (unready
+                    ? !Budget.Heap.TOO_SMALL.equals(heap)
+                    : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {
                 return node + " has not reported its heap";
             }
         }

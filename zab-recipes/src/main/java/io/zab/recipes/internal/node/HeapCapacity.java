@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.node;
 
 import io.zab.recipes.internal.process.RecipeClient;
-
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.Arrays;
@@ -75,7 +74,8 @@ final class HeapCapacity {
             remaining -= Math.max(0, measuredAllowances[i] - allowances[i]);
         }
         // The serial and the parallel collector keep only two thirds of the heap for old objects.
-        long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 8 * 5) - client.host().usedHeapBytes();
+        long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 8 * 5)
+                - client.host().usedHeapBytes();
         long shown = Math.min(
                 state.footprint() + storeBytes + room - estimate(),
                 Arrays.stream(allowances).sum());

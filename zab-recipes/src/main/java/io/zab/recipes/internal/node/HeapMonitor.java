@@ -3,11 +3,11 @@ package io.zab.recipes.internal.node;
 import static io.zab.recipes.internal.node.HeapCapacity.MIB;
 
 import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.Budget.Heap;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -175,7 +175,8 @@ public final class HeapMonitor implements StateListener {
                         + "MB and, if needed, the heap"
                 : takes + "heap of " + client.host().heapBytes() / MIB + " MiB holds " + capacity.bytes() / MIB
                         + " MiB safely. Remove data, or start the node with at least -Xmx" + capacity.heapMibFor(bytes)
-                        + "m. For the whole budget of " + budgetBytes / MIB + " MiB it needs -Xmx" + capacity.heapMibFor(budgetBytes + storeBytes.getAsLong())
+                        + "m. For the whole budget of " + budgetBytes / MIB + " MiB it needs -Xmx"
+                        + capacity.heapMibFor(budgetBytes + storeBytes.getAsLong())
                         + "m";
     }
 

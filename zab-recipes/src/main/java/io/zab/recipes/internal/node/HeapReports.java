@@ -1,8 +1,7 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.process.RecipeClient;
-
 import io.zab.MountHost;
+import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.Budget.Heap;
 import java.util.HashMap;
@@ -80,7 +79,8 @@ final class HeapReports {
         return reported == null
                 ? nearlyFull || own.free() < 2 * budget.configured()
                 : reported.capacity() != own.capacity()
-                        || Math.abs(reported.storeBytes() - own.storeBytes()) > own.capacity() / HeapMonitor.STORE_STEPS;
+                        || Math.abs(reported.storeBytes() - own.storeBytes())
+                                > own.capacity() / HeapMonitor.STORE_STEPS;
     }
 
     /** Returns whether most voters, including this peer, have at most this capacity or are too small. */
@@ -88,7 +88,8 @@ final class HeapReports {
         long small = voters.stream()
                 .filter(voter -> {
                     Heap heap = budget.heaps().get((long) voter);
-                    return voter == peer || (heap != null && (heap.equals(Heap.TOO_SMALL) || heap.capacity() <= capacity));
+                    return voter == peer
+                            || (heap != null && (heap.equals(Heap.TOO_SMALL) || heap.capacity() <= capacity));
                 })
                 .count();
         return 2 * small > voters.size();
@@ -97,12 +98,17 @@ final class HeapReports {
     /** Forgets former voters, and small ones that are down. Release 0.5.0 also reported heaps that do not hold the state. */
     private void forgetAbsent(int self, Set<Integer> voters) {
         long now = client.scheduler().now();
-        absentSince.keySet().removeIf(peer -> !voters.contains(peer) || client.host().isReachable(peer));
+        absentSince
+                .keySet()
+                .removeIf(peer -> !voters.contains(peer) || client.host().isReachable(peer));
         for (var row : budget.heaps()) {
             int peer = row.key().intValue();
             Heap heap = row.value();
             boolean forgets = !voters.contains(peer);
-            if (!forgets && peer != self && !heap.equals(Heap.TOO_SMALL) && !client.host().isReachable(peer)) {
+            if (!forgets
+                    && peer != self
+                    && !heap.equals(Heap.TOO_SMALL)
+                    && !client.host().isReachable(peer)) {
                 Heap generous = new Heap(heap.capacity() + heap.capacity() / 32, heap.storeBytes());
                 boolean late = now - absentSince.computeIfAbsent(peer, any -> now) >= ABSENCE_NANOS;
                 forgets = (late || !budget.holds(generous)) && !isUsual(peer, generous.capacity(), voters);

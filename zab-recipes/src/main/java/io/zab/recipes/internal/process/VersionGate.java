@@ -61,7 +61,8 @@ public final class VersionGate {
         } else {
             waiting.add(new Waiting(
                     waiter,
-                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout()), failsIfHeld));
+                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout()),
+                    failsIfHeld));
             if (!polling) {
                 polling = true;
                 poll();
@@ -73,7 +74,13 @@ public final class VersionGate {
         boolean active = client.host().activeVersion() >= version;
         long now = client.scheduler().now();
         while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
-            waiting.removeFirst().waiter().done(active ? null : new DeadlinePassedException(explain(client.host().describeInactiveVersion())));
+            waiting.removeFirst()
+                    .waiter()
+                    .done(
+                            active
+                                    ? null
+                                    : new DeadlinePassedException(
+                                            explain(client.host().describeInactiveVersion())));
         }
         String hold = client.host().heldUpgrade();
         if (hold != null) {

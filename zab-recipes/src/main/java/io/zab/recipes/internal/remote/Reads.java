@@ -190,7 +190,8 @@ final class Reads {
     /** Fails the barriers and unsent queries that have a deadline. */
     void refuse(NotAppliedException refusal) {
         for (Map<Long, Request> requests : List.of(barriers, unsent)) {
-            List<Request> calls = requests.values().stream().filter(Request::hasDeadline).toList();
+            List<Request> calls =
+                    requests.values().stream().filter(Request::hasDeadline).toList();
             requests.values().removeIf(Request::hasDeadline);
             calls.forEach(request -> request.complete(null, refusal));
         }

@@ -284,7 +284,8 @@ public final class ReplicatedState {
     /** Returns the parts of the footprint and of the server's store that are guesses, always in the same order. */
     public long[] allowances(long storeBytes) {
         return LongStream.concat(
-                        charged.stream().mapToLong(table -> Math.min(table.bytes(), (long) Table.ROW_BYTES * table.size())),
+                        charged.stream()
+                                .mapToLong(table -> Math.min(table.bytes(), (long) Table.ROW_BYTES * table.size())),
                         LongStream.of(usage.padding(), storeBytes / 2))
                 .toArray();
     }

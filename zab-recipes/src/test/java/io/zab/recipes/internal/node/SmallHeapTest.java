@@ -103,7 +103,8 @@ class SmallHeapTest {
     void canaryOfAFullClusterIsNotReadyButItsEarlierHeapIs() {
         startAll(1000);
         fillTo(2000, 10_000);
-        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[40_000]))).isTrue();
+        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[40_000])))
+                .isTrue();
 
         deploy(3, 900);
         assertThat(problem(3)).isPresent();
@@ -130,7 +131,8 @@ class SmallHeapTest {
         startAll(1000);
         deploy(3, 400);
         fillTo(2000, 5000);
-        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[20_000]))).isTrue();
+        assertThat(fits(cluster.zab(1).config().put("billing:a", new byte[20_000])))
+                .isTrue();
         cluster.node(3).connected = false;
         cluster.advance(Duration.ofSeconds(30));
         assertThat(accepts(5000)).isFalse();
@@ -250,7 +252,8 @@ class SmallHeapTest {
         upgradeBacklogThatFits();
         ALL.forEach(id -> cluster.node(id).liveBytes = null);
         for (int left = cluster.await(queue().stats()).ready(); left > 0; left--) {
-            cluster.await(cluster.await(queue().take(CHECKS, CHECKS)).orElseThrow().ack());
+            cluster.await(
+                    cluster.await(queue().take(CHECKS, CHECKS)).orElseThrow().ack());
         }
 
         fillTo(2000, 10_000);
