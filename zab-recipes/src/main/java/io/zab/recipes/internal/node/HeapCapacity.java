@@ -17,8 +17,8 @@ final class HeapCapacity {
     static final long MIB = 1 << 20;
     /** This much and a quarter of the rest are left for the program, the buffers, the change log, the reserve and the margin. */
     private static final long BASE_BYTES = 40 * MIB;
-    /** The part of the base that an idle node uses. */
-    private static final long PROGRAM_BYTES = 16 * MIB;
+    /** The part of the base that a measurement already includes. */
+    private static final long PROGRAM_BYTES = 20 * MIB;
     /** A serving node asks for no collection of a larger heap, because the pause could end its session. */
     private static final long QUICK_HEAP_BYTES = 512 * MIB;
 
@@ -74,7 +74,7 @@ final class HeapCapacity {
             remaining -= Math.max(0, measuredAllowances[i] - allowances[i]);
         }
         // The serial and the parallel collector keep only two thirds of the heap for old objects.
-        long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 8 * 5)
+        long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 3 * 2)
                 - client.host().usedHeapBytes();
         long shown = Math.min(
                 state.footprint() + storeBytes + room - estimate(),

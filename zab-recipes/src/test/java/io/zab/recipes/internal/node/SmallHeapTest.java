@@ -221,7 +221,7 @@ class SmallHeapTest {
     /** Upgrades a backlog of small messages that is a fifth above the estimate, and takes half of its charges. */
     private void upgradeBacklogThatFits() {
         cluster = ScriptedCluster.atVersion(3);
-        liveBytes = () -> 2000 * KIB + state().footprint() / 2 - 400 * KIB;
+        liveBytes = () -> (3200 / 3 * 2 - 400) * KIB + state().footprint() / 2;
         startAll(400);
         ALL.forEach(id -> cluster.node(id).garbageBytes = 3200 * KIB);
         fillTo(480, 100);
