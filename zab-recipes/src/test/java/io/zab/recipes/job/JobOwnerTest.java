@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.zab.DeadlinePassedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.AtPreviousVersion;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.state.NameOrigins.Origin;
@@ -175,6 +176,7 @@ class JobOwnerTest {
     }
 
     @Test
+    @AtPreviousVersion.Skip("Under version 3, no owner of a job lapses")
     void jobFollowsARollingChangeOfADefaultNameAndItsRollback() throws IOException {
         deployWithDefaultName(2, "blue", OFTEN);
         deployWithDefaultName(3, "green", OFTEN);
@@ -194,6 +196,7 @@ class JobOwnerTest {
 
     @ParameterizedTest
     @CsvSource({"0, INFO INFO", "60, INFO ERROR INFO"})
+    @AtPreviousVersion.Skip("Under version 3, no owner of a job lapses")
     void renamedApplicationLogsItsTakeoverAndAnErrorOnlyIfTheOwnerStays(int overlapSeconds, String levels) {
         Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
         Level before = logger.getLevel();

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.AtPreviousVersion;
 import io.zab.recipes.internal.ScriptedCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,6 +108,7 @@ class CrashScenarioTest {
     }
 
     @Test
+    @AtPreviousVersion.Skip("Under version 3, a message whose attempts are used up by crashes dies only at its next take")
     void crashesAndFailuresShareAnExplicitMaxAttempts() {
         bounds = QueueOptions.defaults().maxAttempts(3);
         offer("a", "job");
@@ -134,12 +136,14 @@ class CrashScenarioTest {
     }
 
     @Test
+    @AtPreviousVersion.Skip("Version 3 does not record that a delivery begins")
     void takeThatIsCancelledBeforeItsDeliveryIsRecordedUsesUpNoAttempt() {
         assertThat(takeThatCannotBegin(HOUR).cancel(false)).isTrue();
         assertFirstAttemptRemains();
     }
 
     @Test
+    @AtPreviousVersion.Skip("Version 3 does not record that a delivery begins")
     void takeEndsOnTimeIfItsDeliveryCannotBeRecorded() {
         var take = takeThatCannotBegin(SECOND.multipliedBy(2));
         cluster.advance(Duration.ofMillis(2100));
@@ -168,6 +172,7 @@ class CrashScenarioTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1, 3, ' 3 times'", "true, 2, 2, ''", "true, 3, 3, ''"})
+    @AtPreviousVersion.Skip("Version 3 does not isolate a message before its last attempt, so its neighbours can die too")
     void onlyTheMessagesThatKillTheProcessBecomeDeadLetters(boolean count, int maxAttempts, int crashes, String suffix)
             throws IOException {
         bounds = bounds.countCrashes(count).maxAttempts(maxAttempts);
