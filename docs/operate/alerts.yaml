@@ -72,6 +72,10 @@ groups:
         for: 10m
       - alert: ZabReplicasDiffer
         expr: max by(zab_cluster) (zab_replicas_differences) > 0
+      # Run "zab finish-upgrade" once no node or service needs the earlier release.
+      - alert: ZabUpgradeHeld
+        expr: max by(zab_cluster) (zab_upgrade_held) == 1
+        for: 1h
       - alert: ZabDeadLetters
         expr: max by(zab_cluster, name, queue) (zab_queue_depth{state="dead"}) > 0
       - alert: ZabQueueBacklog

@@ -108,7 +108,8 @@ class CrashScenarioTest {
     }
 
     @Test
-    @AtPreviousVersion.Skip("Under version 3, a message whose attempts are used up by crashes dies only at its next take")
+    @AtPreviousVersion.Skip(
+            "Under version 3, a message whose attempts are used up by crashes dies only at its next take")
     void crashesAndFailuresShareAnExplicitMaxAttempts() {
         bounds = QueueOptions.defaults().maxAttempts(3);
         offer("a", "job");
@@ -172,7 +173,8 @@ class CrashScenarioTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1, 3, ' 3 times'", "true, 2, 2, ''", "true, 3, 3, ''"})
-    @AtPreviousVersion.Skip("Version 3 does not isolate a message before its last attempt, so its neighbours can die too")
+    @AtPreviousVersion.Skip(
+            "Version 3 does not isolate a message before its last attempt, so its neighbours can die too")
     void onlyTheMessagesThatKillTheProcessBecomeDeadLetters(boolean count, int maxAttempts, int crashes, String suffix)
             throws IOException {
         bounds = bounds.countCrashes(count).maxAttempts(maxAttempts);
