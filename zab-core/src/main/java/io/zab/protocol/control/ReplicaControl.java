@@ -330,7 +330,7 @@ public final class ReplicaControl {
         return latest;
     }
 
-    /** Returns the first result after the position that no start has narrowed, or null. */
+    /** Returns the latest comparison of all nodes and state machines if it began after the position, or else null. */
     public synchronized @Nullable ReplicaComparison fullResultAfter(Zxid position) {
         return latestFull != null && latestFull.position().isAfter(position) ? latestFull : null;
     }

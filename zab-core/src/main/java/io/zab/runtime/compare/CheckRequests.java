@@ -125,12 +125,16 @@ public final class CheckRequests {
         });
     }
 
+    /** Returns a full comparison. It begins again if the comparison of a start takes its place (rule C11). */
     private ReplicaComparison compare(boolean forced, List<PeerId> required, long until)
             throws IOException, InterruptedException {
-        Zxid prepare = beginComparison(true, forced, false, required, until);
-        await(() -> checks.fullResultAfter(prepare) != null || checks.isStartComparedAfter(prepare), until);
-        ReplicaComparison result = checks.fullResultAfter(prepare);
-        return result != null ? result : compare(forced, required, until);
+        ReplicaComparison result;
+        do {
+            Zxid prepare = beginComparison(true, forced, false, required, until);
+            await(() -> checks.fullResultAfter(prepare) != null || checks.isStartComparedAfter(prepare), until);
+            result = checks.fullResultAfter(prepare);
+        } while (result == null);
+        return result;
     }
 
     private Zxid beginComparison(boolean confirming, boolean forced, boolean atStart, List<PeerId> required, long until)
