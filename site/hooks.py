@@ -20,6 +20,7 @@ MOVED = {
     "docs/develop/samples.html": "docs/develop/embed.html#copy-a-whole-project",
     "docs/develop/share-a-cluster.html": "docs/operate/clients.html#share-a-cluster",
     "docs/develop/transport.html": "docs/reference/transport.html",
+    "docs/develop/typed-state-machines.html": "docs/develop/build-a-service.html",
     "docs/internals/glossary.html": "docs/glossary.html",
     "docs/operate/clear-a-backlog.html": "docs/operate/memory.html#clear-a-backlog",
     "docs/recipes/getting-started.html": "docs/develop/embed.html",

@@ -216,7 +216,8 @@ class DocumentsTest {
                 "zab-spring-boot-starter",
                 "zab-server",
                 "zab-examples",
-                "zab-benchmarks")) {
+                "zab-benchmarks",
+                "samples/replicated-state")) {
             if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {
                 continue;
             }

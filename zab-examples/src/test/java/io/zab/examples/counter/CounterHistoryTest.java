@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The linearizability example in docs/develop/test-your-application.md. */
+/** The linearizability example in docs/reference/testkit.md. */
 @Timeout(60)
 class CounterHistoryTest {
     /** The sequential specification of the counter: each addition returns the new sum. */

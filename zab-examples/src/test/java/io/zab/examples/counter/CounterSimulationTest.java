@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The simulator examples in docs/develop/test-your-application.md. */
+/** The simulator examples in docs/reference/testkit.md. */
 @Timeout(120)
 @Tag("long")
 class CounterSimulationTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in docs/develop/build-a-service.md. */
+/** Runs the examples in docs/reference/state-machines.md. */
 @Timeout(60)
 @Tag("integration")
 class CounterTest {

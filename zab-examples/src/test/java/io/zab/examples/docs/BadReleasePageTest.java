@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Examples of docs/operate/bad-release.md. */
+/** Examples of docs/develop/change-a-state-machine.md. */
 @org.junit.jupiter.api.Tag("integration")
 class BadReleasePageTest {
     sealed interface Command {

@@ -3,16 +3,14 @@ package io.zab.examples.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
-import io.zab.recipes.Coordination;
-import io.zab.recipes.Hold;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.recipes.job.Schedule;
-import io.zab.testkit.cluster.TestCluster;
-import io.zab.testkit.cluster.ZabCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
@@ -45,14 +43,12 @@ class ReadmeTest {
         }
     }
 
-    private static Process start(Class<?> program, Path directory) throws IOException {
+    private static Process start(Class<?> program, Path directory, String... arguments) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return new ProcessBuilder(
-                        java,
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName())
+        List<String> command = new ArrayList<>(List.of(
+                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
@@ -99,11 +95,27 @@ class ReadmeTest {
     }
 
     @Test
-    @ZabCluster
-    void lockMovesWhenItsHolderIsKilled(TestCluster<Coordination> cluster) throws Exception {
-        Hold first = cluster.get(1).lock("billing").acquireBlocking();
-        cluster.kill(1);
-        Hold second = cluster.get(2).lock("billing").acquireBlocking();
-        assertThat(second.token()).isGreaterThan(first.token());
+    void visitsCountsOnThreeProcesses(@TempDir Path directory) throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        String peers = "1=localhost:" + ports.get(0) + ",2=localhost:" + ports.get(1) + ",3=localhost:" + ports.get(2);
+        List<Process> nodes = new ArrayList<>();
+        try {
+            for (int id = 1; id <= 3; id++) {
+                nodes.add(start(Visits.class, directory, String.valueOf(id), peers));
+            }
+            for (int i = 0; i < 3; i++) {
+                Process node = nodes.get(i);
+                node.outputWriter().append('\n').flush();
+                assertThat(node.inputReader()
+                                .lines()
+                                .filter(line -> line.startsWith("total "))
+                                .findFirst())
+                        .contains("total " + (i + 1));
+            }
+        } finally {
+            for (Process node : nodes) {
+                node.destroyForcibly().waitFor();
+            }
+        }
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the set-up with the builder that docs/develop/build-a-service.md shows. */
+/** Runs the set-up with the builder that docs/reference/state-machines.md shows. */
 @Timeout(120)
 @Tag("integration")
 class SetUpPageTest {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Examples of docs/develop/test-your-application.md. */
+/** Examples of docs/reference/testkit.md. */
 class CounterClusterTest {
     @Test
     @ZabCluster

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/develop/typed-state-machines.md and of the test cluster. */
+/** The examples of docs/develop/test-your-application.md. */
 class StockTest {
     static Mount<Command, Boolean, Stock> addStock(ZabNodeBuilder builder) {
         var stock = Mount.of(1, "stock", 2, Codec.records(Command.class), new Stock()); // id, name, version

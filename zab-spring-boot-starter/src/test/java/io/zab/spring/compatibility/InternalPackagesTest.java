@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
 /** The test is in this module because every other library is built before it. */
 class InternalPackagesTest {
     @Test
-    void readmeListsExactlyThePackagesThatApplicationsCannotImport() throws IOException {
-        // The starter is an automatic module, so only its names show what is internal.
-        Set<String> hidden = new TreeSet<>(Set.of("io.zab.spring.internal"));
+    void referenceListsExactlyThePackagesThatApplicationsCannotImport() throws IOException {
+        // The starter and the testkit are automatic modules, so only their names show what is internal.
+        Set<String> hidden = new TreeSet<>(Set.of("io.zab.spring.internal", "io.zab.testkit.internal"));
         Set<String> exported = new TreeSet<>();
         for (ModuleDescriptor module : modules()) {
             hidden.addAll(module.packages());
             module.exports().stream().filter(each -> !each.isQualified()).forEach(each -> exported.add(each.source()));
         }
         hidden.removeAll(exported);
-        String section = Files.readString(Path.of("../README.md"))
+        String section = Files.readString(Path.of("../docs/reference/guarantees.md"))
                 .split("\n## Compatibility")[1]
                 .split("\n## ")[0];
         List<String> listed = Pattern.compile("`(io\\.zab[a-z.]*)`")
@@ -35,7 +35,8 @@ class InternalPackagesTest {
                 .map(name -> name.group(1))
                 .toList();
 
-        assertThat(hidden).allMatch(name -> listed.stream().anyMatch(root -> isIn(name, root)), "listed in the README");
+        assertThat(hidden)
+                .allMatch(name -> listed.stream().anyMatch(root -> isIn(name, root)), "listed in the reference");
         assertThat(listed)
                 .allMatch(root -> hidden.stream().anyMatch(name -> isIn(name, root)), "existing")
                 .allMatch(root -> exported.stream().noneMatch(name -> isIn(name, root)), "not exported");

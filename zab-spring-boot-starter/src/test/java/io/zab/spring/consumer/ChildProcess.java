@@ -102,6 +102,11 @@ final class ChildProcess implements AutoCloseable {
         return output();
     }
 
+    /** Sends a line to the standard input. */
+    void type(String line) throws IOException {
+        process.outputWriter().append(line).append('\n').flush();
+    }
+
     /** Sends SIGTERM. */
     void terminate() {
         process.destroy();

@@ -118,6 +118,7 @@ final class ConsumerProject {
     private void buildApplications() throws Exception {
         List<String> modules = new ArrayList<>(List.of(copySample("plain", "plain"), copySample("quarkus", "quarkus")));
         modules.add(copyPlainWithJUnit());
+        modules.add(copySample("replicated-state", "replicated-state"));
         for (String boot : bootVersions()) {
             modules.add(copyApplication("minimal", boot));
             modules.add(copyApplication("billing", boot));

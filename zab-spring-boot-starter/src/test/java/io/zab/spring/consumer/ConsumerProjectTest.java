@@ -109,6 +109,19 @@ class ConsumerProjectTest {
     }
 
     @Test
+    void cacheRunsItsTestsNeedsOnlyTheCoreAndSurvivesItsLeadersDeath() throws Exception {
+        Path target = project.target("replicated-state");
+        assertThat(target.resolve("surefire-reports/example.cache.CacheTest.txt"))
+                .content()
+                .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(ConsumerProject.list(target.resolve("dependency")))
+                .map(jar -> jar.getFileName().toString())
+                .allMatch(jar -> jar.matches("(zab-core|zab-transport-netty|netty|protobuf-java|slf4j|jspecify)-.*"));
+
+        CacheSample.assertSurvivesItsLeadersDeath(target.resolve("cache.jar"), directory);
+    }
+
+    @Test
     void quarkusApplicationRunsAJobAndAConsumer() throws Exception {
         assertWritesReportsAloneAndAsAVoter(
                 "-jar",

@@ -96,8 +96,7 @@ class LinearizabilityCheckerTest {
         add("colour", 6, 7, get(), new Completion.Ok<>(found("blue", "1:2")));
         add("colour", 8, 9, get(), new Completion.Ok<>(found("red", "1:1")));
 
-        assertThat(Files.readString(Path.of("../docs/develop/test-your-application.md"))
-                        .replace("\r\n", "\n"))
+        assertThat(Files.readString(Path.of("../docs/reference/testkit.md")).replace("\r\n", "\n"))
                 .contains("```\n"
                         + checker.check(history).keys().get(0).toString().replace("\r\n", "\n") + "\n```");
     }

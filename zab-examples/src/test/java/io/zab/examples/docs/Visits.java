@@ -1,0 +1,41 @@
+package io.zab.examples.docs;
+
+import io.zab.*;
+import io.zab.transport.netty.NettyTransport;
+import java.io.*;
+import java.nio.file.Path;
+import java.time.Duration;
+
+public class Visits implements TypedStateMachine<Long, Long> {
+    private long total;
+
+    @Override
+    public Long apply(Long added, Transaction transaction) {
+        total += added; // runs on every node, in the same order
+        return total;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        long copy = total;
+        return out -> out.writeLong(copy);
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        total = in.readLong();
+    }
+
+    public static void main(String[] args) throws Exception {
+        var visits = Mount.of(1, "visits", 1, Codec.longs(), new Visits());
+        var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
+        builder.dataDir(Path.of("visits-" + args[0])).mount(visits);
+        try (var transport = NettyTransport.plaintext();
+                var node = builder.transport(transport).start()) {
+            node.awaitReady(Duration.ofMinutes(5));
+            while (System.in.read() >= 0) { // press Enter
+                System.out.println("total " + visits.propose(1L).get());
+            }
+        }
+    }
+}
