@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A state machine's state at one moment, for comparisons. Create it on the thread that owns the state machine. */
 public final class CapturedState {
-    private static final String FIELD_ADVICE =
+    static final String FIELD_ADVICE =
             " (if that is not replicated state, mark the field as transient or override replicaDigest())";
 
     private final byte[] snapshot;

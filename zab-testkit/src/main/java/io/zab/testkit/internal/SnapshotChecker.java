@@ -95,7 +95,10 @@ public abstract class SnapshotChecker<M> {
     private void requireEqual(CapturedState one, CapturedState other, Rule rule, String finding) {
         String difference = one.difference(other);
         if (difference != null) {
-            throw failure(rule, finding + ": " + difference + ". " + rule.text);
+            // A field that came from a view is replicated state, so the advice would mislead.
+            String shown =
+                    rule == Rule.VIEW_IS_UNCHANGING ? difference.replace(CapturedState.FIELD_ADVICE, "") : difference;
+            throw failure(rule, finding + ": " + shown + ". " + rule.text);
         }
     }
 }
