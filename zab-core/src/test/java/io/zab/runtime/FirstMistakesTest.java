@@ -238,8 +238,8 @@ class FirstMistakesTest {
             out.writeLong(0);
         };
         var mount = mount(account);
-        try (ZabNode unused = builder().snapshotEvery(50, 1 << 20).mount(mount).start()) {
-            for (int i = 0; i < 60; i++) {
+        try (ZabNode unused = builder().snapshotEvery(150, 1 << 20).mount(mount).start()) {
+            for (int i = 0; i < 160; i++) {
                 mount.propose(1L).get();
             }
             mount.read(state -> state.balance).get();

@@ -339,9 +339,7 @@ class StateMachineTest {
                 node.propose(bytes("x")).get(20, TimeUnit.SECONDS);
             }
             cluster.await("tried", () -> tried.get() > 0);
-            assertThat(tried)
-                    .as("a trial and one snapshot, not one at every batch")
-                    .hasValueLessThanOrEqualTo(2);
+            assertThat(tried).as("not again at every batch").hasValue(1);
             assertThat(node.status().failure()).isNull();
             cluster.close(1);
 

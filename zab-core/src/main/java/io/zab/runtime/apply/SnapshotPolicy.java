@@ -47,6 +47,11 @@ final class SnapshotPolicy {
         peakBytes = stateBytesNow;
     }
 
+    /** Whether the first snapshot comes so early that a trial would only delay it. */
+    boolean isFrequent() {
+        return everyTransactions <= 100;
+    }
+
     boolean hasIntervalPassed() {
         return transactions >= everyTransactions || logBytes >= everyBytes;
     }

@@ -112,7 +112,9 @@ public final class SnapshotWriter {
         if (retrying || policy.hasIntervalPassed() || isUrgent(applier)) {
             tryTake(applier);
         }
-        startTrial();
+        if (!policy.isFrequent()) {
+            startTrial();
+        }
     }
 
     private void startTrial() {
