@@ -46,9 +46,18 @@ tests() {
   maven -T1 -Pbenchmarks -Dmaven.compiler.useIncrementalCompilation=false -Dzab.browser.required=true "$@" test
 }
 
+# The tests log to files, which a CI service does not keep.
+print_logs_of_failed_tests() {
+  local class
+  for class in $(sed -nE 's/.*<<< (FAILURE|ERROR)! -- in (.*)/\2/p' "$logs/maven" | sort -u); do
+    tail -v -n 100 zab-*/target/surefire-reports/"$class"-output.txt 2>/dev/null || true
+  done
+}
+
 # summarize STATUS
 summarize() {
   if [[ -s $logs/maven ]]; then
+    print_logs_of_failed_tests
     echo "ci: the ten slowest test classes:"
     sed -nE 's/.*Time elapsed: ([0-9.]+) s.* -- in (.*)/\1 \2/p' "$logs/maven" | LC_ALL=C sort -rn |
       awk 'NR <= 10 { printf "ci: %5d s  %s\n", $1, $2 }'

@@ -15,7 +15,7 @@
 
   <properties>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
 
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

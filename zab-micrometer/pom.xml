@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
+      <version>${micrometer.oldest.version}</version>
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
@@ -48,7 +48,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>${micrometer.version}</version>
+      <version>${micrometer.oldest.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

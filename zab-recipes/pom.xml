@@ -32,6 +32,9 @@
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
       </resource>
+      <resource>
+        <directory>${project.build.directory}/licence</directory>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -11,12 +11,13 @@
 
   <artifactId>zab-spring-boot-starter</artifactId>
   <name>zab-spring-boot-starter</name>
-  <description>Runs a zab node in a Spring Boot 3.5 or 4.0 application.</description>
+  <description>Runs a zab node in a Spring Boot 3.5 or 4 application.</description>
 
   <properties>
-    <!-- The starter is compiled for the older version. ConsumerProjectTest runs applications on both. -->
+    <!-- The starter is compiled for the oldest version of each generation. ConsumerProjectTest runs applications on all three. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <spring-boot.newest.version>4.2.0</spring-boot.newest.version>
     <!-- The versions that Spring Boot 3.5 manages. -->
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-framework.version>6.2.19</spring-framework.version>
@@ -27,9 +28,10 @@
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-7.version>7.10.1</shedlock-7.version>
     <test.spring.forks>1</test.spring.forks>
-    <!-- For the outbox example, on Spring Boot 3 and 4. -->
+    <!-- For the outbox example, on each of the three versions of Spring Boot. -->
     <modulith.version>1.4.13</modulith.version>
     <modulith-2.version>2.0.5</modulith-2.version>
+    <modulith.newest.version>2.1.1</modulith.newest.version>
   </properties>
 
   <dependencies>
@@ -62,7 +64,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>${micrometer.version}</version>
+      <version>${micrometer.oldest.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -166,7 +168,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.3.232</version>
+      <version>2.5.252</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

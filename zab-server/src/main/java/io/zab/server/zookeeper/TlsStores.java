@@ -36,7 +36,7 @@ final class TlsStores implements Supplier<SSLContext> {
 
     private static final List<String> TLS_13_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-    /** ZooKeeper offers fewer suites than the JDK. */
+    /** ZooKeeper 3.9.5 offers these, which are fewer than the JDK's. */
     private static final String TLS_12_DEFAULT_SUITES = "TLS_ECDHE_(ECDSA|RSA)_WITH_AES_(128|256)_(GCM|CBC)_.*";
 
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.server.zookeeper.ClientTls");

@@ -165,7 +165,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void protocolIsTheOnlyVersionAndHasZookeepersCiphers() throws Exception {
+    void protocolIsTheOnlyVersionAndEnablesASubsetOfZookeepersCiphers() throws Exception {
         assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).contains("TLSv1.2");
         zooCfg.put("ssl.protocol", "TLSv1.3");
         assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).containsExactly("TLSv1.3");
@@ -173,7 +173,12 @@ class ClientTlsTest {
         zooCfg.put("ssl.enabledProtocols", "TLSv1.2");
         assertThat(config().tls.get().createSSLEngine().getEnabledProtocols()).containsExactly("TLSv1.2");
         assertThat(config().tls.get().createSSLEngine().getEnabledCipherSuites())
-                .containsExactlyInAnyOrder(zookeepersCiphers());
+                // ZooKeeper 3.9.5 offers three suites for TLS 1.3, and twelve for TLS 1.2. Later versions offer more.
+                .hasSize(15)
+                .filteredOn(suite -> suite.contains("_WITH_"))
+                .hasSize(12)
+                .isSubsetOf(zookeepersCiphers())
+                .allMatch(suite -> suite.matches("TLS_ECDHE_(ECDSA|RSA)_WITH_AES_.*"));
 
         zooCfg.remove("ssl.enabledProtocols");
         zooCfg.put("ssl.ciphersuites", CIPHER);

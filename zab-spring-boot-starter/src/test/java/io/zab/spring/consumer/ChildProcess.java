@@ -25,7 +25,7 @@ final class ChildProcess implements AutoCloseable {
 
     private static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** Long enough for Maven to download two versions of Spring Boot. */
+    /** Long enough for Maven to download three versions of Spring Boot. */
     private static final long EXIT_MINUTES = 15;
 
     private final Process process;

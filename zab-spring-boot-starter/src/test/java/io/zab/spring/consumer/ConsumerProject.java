@@ -23,6 +23,10 @@ final class ConsumerProject {
             "zab-micrometer",
             "zab-spring-boot-starter");
 
+    /** The version of Spring Modulith for each of the {@link #bootVersions}. */
+    private static final List<String> MODULITH_PROPERTIES =
+            List.of("modulith.version", "modulith-2.version", "modulith.newest.version");
+
     private static final Path MODULE = Path.of("").toAbsolutePath();
     private static final Path ROOT = MODULE.getParent();
 
@@ -43,7 +47,10 @@ final class ConsumerProject {
 
     static List<String> bootVersions() throws XPathExpressionException {
         Path pom = MODULE.resolve("pom.xml");
-        return List.of(read(pom, "spring-boot.version"), read(pom, "spring-boot-4.version"));
+        return List.of(
+                read(pom, "spring-boot.version"),
+                read(pom, "spring-boot-4.version"),
+                read(pom, "spring-boot.newest.version"));
     }
 
     /** Returns an installed file. The suffix is {@code .pom} or {@code -sources.jar}, for example. */
@@ -94,6 +101,7 @@ final class ConsumerProject {
     private void install() throws Exception {
         Path copy = directory.resolve("zab");
         copy(ROOT.resolve("pom.xml"), copy.resolve("pom.xml"));
+        copy(ROOT.resolve("LICENSE"), copy.resolve("LICENSE"));
         for (Path module : list(ROOT)) {
             String name = module.getFileName().toString();
             if (Files.exists(module.resolve("pom.xml"))) {
@@ -182,8 +190,9 @@ final class ConsumerProject {
     private String copyApplication(String name, String boot) throws Exception {
         String shedLock =
                 read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "shedlock.version" : "shedlock-7.version");
-        String modulith =
-                read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "modulith.version" : "modulith-2.version");
+        String modulith = read(
+                MODULE.resolve("pom.xml"),
+                MODULITH_PROPERTIES.get(bootVersions().indexOf(boot)));
         String module = name + "-" + boot;
         Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
         copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());

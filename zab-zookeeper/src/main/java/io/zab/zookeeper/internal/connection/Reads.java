@@ -117,7 +117,7 @@ final class Reads {
             }
             return Reply.Body.NONE;
         } else if (request instanceof Request.SetWatches set) {
-            setWatches(tree, set, connection);
+            setWatches(tree, set, connection, access.caller());
             return Reply.Body.NONE;
         }
         return whoAmI(access.caller());
@@ -199,40 +199,45 @@ final class Reads {
         };
     }
 
-    /** Restores the watches of a client that has reconnected. A one-shot watch whose change it missed fires at once. */
-    private void setWatches(Tree tree, Request.SetWatches request, Connection connection) {
+    /**
+     * Restores the watches of a client that has reconnected. A one-shot watch whose change it missed fires at once, unless
+     * the node exists and the client may not read it.
+     */
+    private void setWatches(Tree tree, Request.SetWatches request, Connection connection, Identities caller) {
         for (String path : request.data()) {
             ZNode node = tree.find(path);
-            restore(
-                    connection,
-                    path,
-                    Watches.DATA,
-                    node == null
-                            ? Change.Type.DELETED
-                            : node.mzxid() > request.zxid() ? Change.Type.DATA_CHANGED : null);
+            if (node != null && node.mzxid() <= request.zxid()) {
+                watches.add(connection, path, Watches.DATA);
+            } else {
+                sendMissed(connection, caller, path, node, Change.Type.DATA_CHANGED);
+            }
         }
         for (String path : request.exists()) {
-            restore(connection, path, Watches.DATA, tree.find(path) == null ? null : Change.Type.CREATED);
+            ZNode node = tree.find(path);
+            if (node == null) {
+                watches.add(connection, path, Watches.DATA);
+            } else {
+                sendMissed(connection, caller, path, node, Change.Type.CREATED);
+            }
         }
         for (String path : request.children()) {
             ZNode node = tree.find(path);
-            restore(
-                    connection,
-                    path,
-                    Watches.CHILDREN,
-                    node == null
-                            ? Change.Type.DELETED
-                            : node.pzxid() > request.zxid() ? Change.Type.CHILDREN_CHANGED : null);
+            if (node != null && node.pzxid() <= request.zxid()) {
+                watches.add(connection, path, Watches.CHILDREN);
+            } else {
+                sendMissed(connection, caller, path, node, Change.Type.CHILDREN_CHANGED);
+            }
         }
         request.persistent().forEach(path -> watches.add(connection, path, Watches.PERSISTENT));
         request.recursive().forEach(path -> watches.add(connection, path, Watches.RECURSIVE));
     }
 
-    private void restore(Connection connection, String path, int kind, Change.@Nullable Type missed) {
-        if (missed == null) {
-            watches.add(connection, path, kind);
-        } else {
-            connection.send(Output.event(missed, path, NO_ZXID));
+    private static void sendMissed(
+            Connection connection, Identities caller, String path, @Nullable ZNode node, Change.Type change) {
+        if (node == null) {
+            connection.send(Output.event(Change.Type.DELETED, path, NO_ZXID));
+        } else if (caller.may(AclEntry.READ, node.acl())) {
+            connection.send(Output.event(change, path, NO_ZXID));
         }
     }
 
