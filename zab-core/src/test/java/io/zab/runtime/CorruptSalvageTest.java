@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Salvages a directory with corruption in each kind of file, and restores the result. */
-@Tag("integration")
+@Tag("long")
 class CorruptSalvageTest extends BackupFixture {
     private static final long NEVER = 100_000;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("integration")
+@Tag("long")
 class ShutdownHookTest {
     private static final int STATUS = 42;
     private static final Duration DAY = Duration.ofDays(1);

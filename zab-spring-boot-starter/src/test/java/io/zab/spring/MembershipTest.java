@@ -35,7 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Observers, voter changes and backups, with one application context per node. */
-@Tag("integration")
+@Tag("long")
 class MembershipTest {
     private static final String WAIT_FOR_START = "zab.startup-timeout=1m";
 
@@ -43,7 +43,6 @@ class MembershipTest {
     Path directory;
 
     @Test
-    @Tag("long")
     void observersWithTheSameSettingsShareALockAndTakeABackup() throws Exception {
         Path key = directory.resolve("zab.key");
         Tls.createSharedKey(key);
@@ -129,7 +128,6 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("long")
     void adminBeanGrowsOneVoterToThreeAndRemovesTheFirst() {
         String all = peers(3);
         String founder = all.substring(0, all.indexOf(','));

@@ -39,7 +39,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
-@Tag("integration")
+@Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class SharedClusterTest {
     @TempDir

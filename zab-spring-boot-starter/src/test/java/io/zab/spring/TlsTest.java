@@ -25,7 +25,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-@Tag("integration")
+@Tag("long")
 class TlsTest {
     private static final String BUNDLE = "spring.ssl.bundle.pem.cluster.";
 
@@ -117,7 +117,6 @@ class TlsTest {
     }
 
     @Test
-    @Tag("long")
     void observersShareOneBundle() throws Exception {
         TestIdentity shared = TestIdentity.create(directory, "observer", 365);
         String peers = peers(1);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,16 +38,34 @@ class RecipeDataCompatibilityTest {
     @TempDir
     private Path root;
 
-    static List<Path> fixtures() throws IOException {
+    static List<Path> baselineFixtures() throws IOException {
+        return fixtures(true);
+    }
+
+    static List<Path> olderFixtures() throws IOException {
+        return fixtures(false);
+    }
+
+    private static List<Path> fixtures(boolean ofBaseline) throws IOException {
+        List<String> baseline = Files.readAllLines(FIXTURES.resolveSibling("baseline.properties"));
         try (Stream<Path> files = Files.walk(FIXTURES)) {
             return files.filter(file -> file.toString().endsWith(".zip"))
+                    .filter(file ->
+                            baseline.contains("version=" + file.getParent().getFileName()) == ofBaseline)
                     .sorted()
                     .toList();
         }
     }
 
     @ParameterizedTest
-    @MethodSource("fixtures")
+    @MethodSource("olderFixtures")
+    @Tag("long")
+    void everyRecipeKeepsTheStateOfAnOlderRelease(Path fixture) throws IOException {
+        everyRecipeKeepsItsStateAndPendingTimersFire(fixture);
+    }
+
+    @ParameterizedTest
+    @MethodSource("baselineFixtures")
     void everyRecipeKeepsItsStateAndPendingTimersFire(Path fixture) throws IOException {
         unzip(fixture);
         List<String> written = Files.readAllLines(root.resolve(RecipeFixture.STATE));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code backup}, {@code salvage} and {@code restore}, and the route {@code /backup}. */
 @Timeout(180)
-@Tag("integration")
+@Tag("long")
 class BackupCommandsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded voters without {@code zab.dynamic-membership}, over TCP. */
-@Tag("integration")
+@Tag("long")
 class DefaultMembershipTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code members} command and route, and the membership options of {@code node}. */
 @Timeout(240)
-@Tag("integration")
+@Tag("long")
 class MembersCommandTest {
     private static final String ONE = " --cluster 1=127.0.0.1:7401";
     private static final String TWO = ONE + ",2=127.0.0.1:7402";

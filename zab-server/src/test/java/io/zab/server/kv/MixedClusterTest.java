@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers, nodes with only the recipes, and applications with their own state machine in one cluster. Node 9 observes. */
-@Tag("integration")
+@Tag("long")
 @Timeout(90)
 class MixedClusterTest {
     private static final Duration WAIT = Duration.ofSeconds(30);

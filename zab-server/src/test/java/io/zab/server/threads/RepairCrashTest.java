@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rule C7: after a crash at any disk operation of a repair, the node is out of service or has the source's state. */
-@Tag("integration")
+@Tag("long")
 class RepairCrashTest {
     private static final Duration WAIT = Duration.ofSeconds(40);
     private static final PeerId WRONG = PeerId.of(3);

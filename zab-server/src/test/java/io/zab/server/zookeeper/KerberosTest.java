@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("integration")
+@Tag("long")
 @Timeout(240)
 class KerberosTest {
     private static Kdc kdc;

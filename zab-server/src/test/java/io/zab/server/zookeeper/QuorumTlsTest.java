@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-@Tag("integration")
+@Tag("long")
 @Timeout(240)
 class QuorumTlsTest {
     private static final Duration WAIT = Duration.ofSeconds(120);

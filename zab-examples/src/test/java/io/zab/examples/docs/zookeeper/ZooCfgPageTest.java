@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the zoo.cfg files and commands of docs/develop/zookeeper.md, with local paths and addresses. */
-@Tag("integration")
+@Tag("long")
 class ZooCfgPageTest {
     private static final String FILE = "```properties\n(.*?)```";
     private static final String COMMAND = "(?m)^ *zab (.*?)\n";

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts real ZooKeeper on the export of a node that also has other state machines. */
-@Tag("integration")
+@Tag("long")
 class ExportBackTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final long TTL_MILLIS = Duration.ofDays(9).toMillis();
@@ -156,7 +156,6 @@ class ExportBackTest {
 
     /** The third server starts empty, and gets the tree from the leader. */
     @Test
-    @Tag("long")
     void ensembleServesTheTreeOfABackupAboveZxidsThatTheBackupLacks() throws Exception {
         List<Integer> ports = FreePorts.ports(9);
         List<ChildJvm> servers = new ArrayList<>();

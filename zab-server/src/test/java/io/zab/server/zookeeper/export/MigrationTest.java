@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports what a real ZooKeeper wrote, imports it, and reads it through ZooKeeper's client. */
-@Tag("integration")
+@Tag("long")
 class MigrationTest {
     private static final long YEAR_MILLIS = TimeUnit.DAYS.toMillis(365);
 

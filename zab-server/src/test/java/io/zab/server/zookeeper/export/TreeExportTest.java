@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test changes its own copy of the files of one real server: an export is either complete or refused. */
-@Tag("integration")
+@Tag("long")
 class TreeExportTest {
     // The server wrote snapshot.0, log.1, snapshot.4, log.5, log.200000001, and log.200000003 with three records.
     private static final String LAST_LOG = "log.200000003";

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests sessions on three voters that also run the recipes. */
-@Tag("integration")
+@Tag("long")
 @Timeout(180)
 class ServerClusterTest {
     private record Mounts(ZkServer zk, Coordination recipes, ProbeMachine probe) {}

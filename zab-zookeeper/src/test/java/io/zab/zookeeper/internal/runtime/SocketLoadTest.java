@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests order and backpressure over real sockets, and the limits that come from the node. */
-@Tag("integration")
+@Tag("long")
 @Timeout(120)
 class SocketLoadTest {
     @Test
