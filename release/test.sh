@@ -28,6 +28,10 @@ refuses 99.1.0 "already released"
 git verify-tag v99.1.0
 [[ -z $(git grep -e -SNAPSHOT v99.1.0 -- '*pom.xml' README.md || true) ]]
 grep -qF '<version>99.2.0-SNAPSHOT<' pom.xml
+for revision in v99.1.0 HEAD; do
+  git grep -qF '<version>99.1.0<' "$revision" -- README.md
+  [[ -z $(git grep -e 'not on Maven Central' -e mavenLocal -e 'unpublished -->' "$revision" -- README.md || true) ]]
+done
 
 cd target/release/99.1.0
 shasum -c SHA256SUMS
@@ -48,6 +52,7 @@ for artifact in *; do
   files=("$base.pom")
   [[ $artifact == zab-bom ]] || files+=("$base"{,-sources,-javadoc}.jar)
   for file in "${files[@]}"; do
+    [[ $file == *.pom ]] || jar --list --file "$file" META-INF/LICENSE | grep -qx META-INF/LICENSE
     gpg -q --verify "$file.asc" "$file" 2>/dev/null
     [[ -s $file.md5 && $(shasum "$file") == "$(cat "$file.sha1") "* ]]
   done
