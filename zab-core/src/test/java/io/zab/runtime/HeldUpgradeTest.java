@@ -5,6 +5,10 @@ import static io.zab.runtime.BackupNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.MountHost;
@@ -18,11 +22,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** Checks rules C8 and C9 on whole nodes. Their mount is activated like zab's own. */
 @Timeout(120)
@@ -123,6 +129,26 @@ class HeldUpgradeTest {
         assertThat(hosts.get(OBSERVER).activeVersion()).isEqualTo(3);
         assertThat(node(OBSERVER).admin().pendingUpgrade()).isEmpty();
         assertThat(node(OBSERVER).admin().isUpgradeHeld()).isFalse();
+    }
+
+    @Test
+    void voterWarnsOfAHeldStep() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.zab");
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+        try {
+            voterSettings = builder -> builder.holdUpgrades(true);
+            found(1, 2, 3);
+            start(1, 3);
+            await("the warning", () -> lines.list.toString().contains("zab finish-upgrade"));
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(lines);
+        }
     }
 
     @Test
