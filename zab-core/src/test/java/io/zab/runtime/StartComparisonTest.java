@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.PeerId;
+import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Storage;
@@ -19,6 +20,7 @@ import java.io.DataInputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,8 +37,9 @@ class StartComparisonTest {
     private final List<Hashed> hashed = new CopyOnWriteArrayList<>();
     private volatile boolean ownDigestsDiffer;
     private volatile boolean snapshotsDiffer;
+    private volatile CompletableFuture<Boolean> slowViews = CompletableFuture.completedFuture(true);
 
-    private final class Machine implements TypedStateMachine<Long, Long> {
+    private final class Machine implements TypedStateMachine<Long, Long>, SizedState {
         private final int node;
         private final boolean ownDigest;
         private boolean used;
@@ -54,11 +57,20 @@ class StartComparisonTest {
 
         @Override
         public Snapshot snapshot() {
+            if (used && !ownDigest && !slowViews.isDone()) {
+                return out -> out.writeBoolean(slowViews.join());
+            }
             if (used) {
                 hashed.add(new Hashed(node, ownDigest));
             }
             int view = used && (ownDigest ? ownDigestsDiffer : snapshotsDiffer) ? node : 0;
             return out -> out.writeInt(view);
+        }
+
+        /** A large state gets no trial snapshot, which would count as a hash. */
+        @Override
+        public long stateBytes() {
+            return slowViews.isDone() ? 32 << 20 : 4;
         }
 
         @Override
@@ -103,6 +115,7 @@ class StartComparisonTest {
 
     @AfterEach
     void closeAll() {
+        slowViews.complete(true);
         nodes.values().forEach(ZabNode::close);
     }
 
@@ -142,5 +155,17 @@ class StartComparisonTest {
             await("a result", () -> node.admin().lastComparison() != null);
             assertThat(node.admin().lastComparison().differences()).isNotEmpty();
         }
+    }
+
+    @Test
+    void startDoesNotWaitForTheTrialSnapshotOfAnotherStateMachine() {
+        slowViews = new CompletableFuture<>();
+        start(1);
+        start(2);
+        start(3).forEach(mount -> mount.propose(1L, LONG).join());
+
+        deploy(4);
+
+        await("the comparison at the start", () -> nodes.get(4).admin().lastComparison() != null);
     }
 }

@@ -140,7 +140,7 @@ public final class ReplicaControl {
                 schedule.postpone(now);
             }
             start.onPrepare(position);
-            effects.prepare(position);
+            effects.prepare(position, prepare.atStart());
         } else if (record instanceof Prepared reply) {
             prepared.put(from, reply);
         } else if (record instanceof Compare compare && !compare.prepare().isBefore(current.position)) {

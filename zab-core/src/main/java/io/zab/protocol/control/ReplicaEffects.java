@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** What {@link ReplicaControl} asks of its driver. It holds its monitor, so the driver must do slow work after the input. */
 public interface ReplicaEffects {
     /** Postpones snapshots, and proposes a {@link CheckRecord.Prepared}. */
-    void prepare(Zxid position);
+    void prepare(Zxid position, boolean atStart);
 
     /**
      * Hashes the states at this position, and proposes the digests and a {@link CheckRecord.Reported}.

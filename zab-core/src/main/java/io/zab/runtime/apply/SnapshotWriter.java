@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +52,7 @@ public final class SnapshotWriter {
 
     private volatile boolean closed;
     private volatile @Nullable Thread writing;
-    private volatile boolean inTrial;
+    private volatile @Nullable Thread trial;
     private volatile boolean failed;
     private final AtomicInteger failures = new AtomicInteger();
     private volatile long failedNanos;
@@ -119,10 +121,9 @@ public final class SnapshotWriter {
 
     private void startTrial() {
         Runnable task =
-                writing == null && !closed && System.nanoTime() - postponedUntilNanos >= 0 ? trials.capture() : null;
+                thread() == null && !closed && System.nanoTime() - postponedUntilNanos >= 0 ? trials.capture() : null;
         if (task != null) {
-            inTrial = true;
-            runInstead(task, () -> inTrial = false);
+            start(task, thread -> trial = thread, () -> {});
         }
     }
 
@@ -154,7 +155,7 @@ public final class SnapshotWriter {
         long now = System.nanoTime();
         Zxid position = worthwhile;
         boolean paused = !promised.equals(Zxid.NONE)
-                && (writing != null || now - promisedNanos < EMPTY_PEER_PAUSE_FACTOR * durationNanos);
+                && (thread() != null || now - promisedNanos < EMPTY_PEER_PAUSE_FACTOR * durationNanos);
         if (position.isAfter(promised) && !paused) {
             promised = position;
             promisedNanos = now;
@@ -199,8 +200,8 @@ public final class SnapshotWriter {
     private boolean checkCanStart() {
         long now = System.nanoTime();
         // A trial must not put a snapshot off until the next batch, which may never come.
-        requested |= inTrial;
-        Thread thread = writing;
+        requested |= trial != null;
+        Thread thread = thread();
         if (thread != null) {
             RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();
         }
@@ -230,13 +231,17 @@ public final class SnapshotWriter {
 
     /**
      * Runs a task that writes views in place of a snapshot, because a state machine may support only one view at a time.
-     * Apply thread, while {@link #thread} is null.
+     * Apply thread, while {@link #isWriting} is false for the task's state machines.
      *
      * @param then runs when snapshots are possible again, even if the task could not start
      */
     public void runInstead(Runnable task, Runnable then) {
+        start(task, thread -> writing = thread, then);
+    }
+
+    private void start(Runnable task, Consumer<@Nullable Thread> slot, Runnable then) {
         Runnable end = () -> {
-            writing = null;
+            slot.accept(null);
             then.run();
         };
         Thread thread = Threads.daemon(log.threadName("snapshot"), () -> {
@@ -247,7 +252,7 @@ public final class SnapshotWriter {
             }
         });
         takenNanos = System.nanoTime();
-        writing = thread;
+        slot.accept(thread);
         try {
             thread.start();
         } catch (OutOfMemoryError noThread) {
@@ -356,6 +361,12 @@ public final class SnapshotWriter {
 
     /** The writing thread, or null if no snapshot is in progress. */
     public @Nullable Thread thread() {
-        return writing;
+        Thread trying = trial;
+        return trying != null ? trying : writing;
+    }
+
+    /** Returns whether a view of one of these mounts may be in use. A trial holds only those that it tries. Apply thread. */
+    public boolean isWriting(Predicate<Integer> mounts) {
+        return writing != null || (trial != null && trials.captured().stream().anyMatch(mounts));
     }
 }

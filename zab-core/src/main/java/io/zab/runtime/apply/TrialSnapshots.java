@@ -30,6 +30,7 @@ final class TrialSnapshots {
     private final ViewOutput.Check requireOpen;
     private final BooleanSupplier closed;
     private final List<Machine> untried;
+    private final List<Integer> captured = new ArrayList<>();
 
     TrialSnapshots(MountTable machines, NodeLog log, ViewOutput.Check requireOpen, BooleanSupplier closed) {
         this.machines = machines;
@@ -45,6 +46,7 @@ final class TrialSnapshots {
         if (untried.isEmpty()) {
             return null;
         }
+        captured.clear();
         List<Runnable> tasks = new ArrayList<>();
         for (Machine machine : List.copyOf(untried)) {
             if (isDue(machine)) {
@@ -54,12 +56,18 @@ final class TrialSnapshots {
                 try {
                     Snapshot view = Objects.requireNonNull(machine.snapshot().get(), "snapshot() returned null");
                     tasks.add(() -> write(name, view));
+                    captured.add(machine.mount().id());
                 } catch (Throwable t) {
                     log.error(name + " failed. The node will stop when a real snapshot is due. Fix snapshot()", t);
                 }
             }
         }
         return tasks.isEmpty() ? null : () -> tasks.forEach(Runnable::run);
+    }
+
+    /** Returns the mount ids of the last trial. */
+    List<Integer> captured() {
+        return captured;
     }
 
     private boolean isDue(Machine machine) {

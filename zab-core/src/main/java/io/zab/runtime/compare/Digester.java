@@ -56,6 +56,11 @@ final class Digester {
                 .anyMatch(machine -> withOwnDigest.contains(machine.mount().id()));
     }
 
+    /** Returns whether a view is being written of a state machine that the comparison would hash. */
+    boolean isBusy(boolean atStart) {
+        return context.snapshots().isWriting(mount -> !atStart || withOwnDigest.contains(mount));
+    }
+
     /** Returns a task for each state machine that is compared. A task that fails returns null. */
     List<Supplier<@Nullable Digest>> capture(Zxid position, Compare compare, IntFunction<Zxid> agreed) {
         List<Supplier<@Nullable Digest>> tasks = new ArrayList<>();

@@ -161,9 +161,9 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     // ---- Effects
 
     @Override
-    public void prepare(Zxid position) {
+    public void prepare(Zxid position, boolean atStart) {
         context.snapshots().postpone(2 * ReplicaControl.SILENCE_NANOS);
-        context.send(new Prepared(position, context.snapshots().thread() != null));
+        context.send(new Prepared(position, digester.isBusy(atStart)));
     }
 
     @Override
@@ -173,7 +173,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     private void hash(Zxid position, Compare compare, Standing standing) {
         context.snapshots().postpone(0);
-        if (context.snapshots().thread() != null) {
+        if (digester.isBusy(compare.atStart())) {
             context.send(new Reported(position, -1, control.standing()));
             return;
         }

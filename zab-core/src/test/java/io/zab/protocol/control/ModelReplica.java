@@ -61,7 +61,7 @@ final class ModelReplica implements ReplicaEffects {
     }
 
     @Override
-    public void prepare(Zxid position) {
+    public void prepare(Zxid position, boolean atStart) {
         node.announce(new CheckRecord.Prepared(position, busy));
     }
 
