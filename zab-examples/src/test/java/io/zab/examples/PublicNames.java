@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 public final class PublicNames implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Pattern COMMAND = Pattern.compile("(?m)^ {2}([a-z][a-z-]*)(?: {2,}|\\R {4,})\\S");
-    private static final Pattern OPTION = Pattern.compile("(?m)^(?: {2}(-\\w), | {6})(--[\\w-]+)");
+    private static final Pattern OPTION = Pattern.compile("(?m)^(?: {2}(-\\w), | {6})(--[\\w-]+(?:, --[\\w-]+)*)");
     private static final Pattern LISTENING = Pattern.compile("is listening at (http://\\S+)");
     /** The values of these labels depend on the cluster or the application. */
     private static final Pattern OPEN_LABEL =
@@ -98,7 +98,7 @@ public final class PublicNames implements AutoCloseable {
         Main.run(new Terminal(new PrintStream(out, true, UTF_8), System.err), ("help " + command).split(" "));
         String help = out.toString(UTF_8);
         for (MatchResult option : OPTION.matcher(help).results().toList()) {
-            found.add(command + option.group(2));
+            Pattern.compile(", ").splitAsStream(option.group(2)).forEach(name -> found.add(command + name));
             if (option.group(1) != null) {
                 found.add(command + option.group(1));
             }
