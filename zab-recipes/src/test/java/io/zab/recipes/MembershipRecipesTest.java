@@ -1,5 +1,6 @@
 package io.zab.recipes;
 
+import io.zab.recipes.internal.format.command.Records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -161,7 +162,7 @@ class MembershipRecipesTest {
         try (TestCluster<Coordination> cluster = start(1, CoordinationOptions.defaults(), QUICK)) {
             Coordination voter = cluster.get(1);
             // A snapshot begins with its version, and each version adds tables.
-            cluster.await(() -> ByteBuffer.wrap(snapshot(voter)).getInt() == ReplicatedState.VERSION);
+            cluster.await(() -> ByteBuffer.wrap(snapshot(voter)).getInt() == Records.VERSION);
             int emptyBytes = snapshotBytes(voter);
 
             for (int i = 0; i < 10; i++) {

@@ -1,5 +1,6 @@
 package io.zab.recipes;
 
+import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
@@ -22,7 +23,7 @@ class NewClusterTest {
         })) {
             int leader = cluster.awaitLeader();
             Coordination zab = cluster.get(leader);
-            while (zab.mount().activeVersion() < ReplicatedState.VERSION) {
+            while (zab.mount().activeVersion() < Records.VERSION) {
                 zab.counter("polls").addAndGet(1).get();
             }
             cluster.kill(cluster.others(leader).get(0));

@@ -1,5 +1,7 @@
 package io.zab.recipes;
 
+import io.zab.recipes.internal.format.command.Tick;
+import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -165,7 +167,7 @@ class SessionTest {
         Timers timers = cluster.zab(1).client().state().timers();
         cluster.node(1)
                 .propose(
-                        timers.encode(new Timers.Tick(1, 1_000_000, 0)),
+                        Records.encode(new Tick(1, 1_000_000, 0)),
                         MountHost.Lane.CONTROL,
                         RecipeHost.NEVER,
                         (result, failure) -> {});

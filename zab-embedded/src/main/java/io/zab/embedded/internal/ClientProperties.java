@@ -1,5 +1,6 @@
 package io.zab.embedded.internal;
 
+import io.zab.recipes.internal.format.Frames;
 import io.zab.StartException;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ManagedClient;
@@ -72,7 +73,7 @@ public final class ClientProperties {
         values.checkHiddenNames(false);
         CoordinationOptions recipes = NodeSettings.recipeOptions(values);
         recipes.lease()
-                .filter(lease -> lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(ClientSettings.LEASE_MAX) > 0)
+                .filter(lease -> lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(Frames.LEASE_MAX) > 0)
                 .ifPresent(lease ->
                         values.report(Key.LEASE + " is " + lease.toMillis() + " ms. In a client, use 2s to 1h"));
         Duration proposeTimeout = values.duration(Key.PROPOSE_TIMEOUT).orElse(Duration.ofSeconds(10));

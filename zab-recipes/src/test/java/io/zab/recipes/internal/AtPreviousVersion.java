@@ -1,5 +1,6 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -25,7 +26,7 @@ public @interface AtPreviousVersion {
     final class Mode implements BeforeAllCallback, AfterAllCallback, ExecutionCondition {
         @Override
         public void beforeAll(ExtensionContext context) {
-            ScriptedCluster.DEFAULT_VERSION.set(ReplicatedState.VERSION - 1);
+            ScriptedCluster.DEFAULT_VERSION.set(Records.VERSION - 1);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.DeadlinePassedException;
@@ -232,7 +233,7 @@ public final class ScriptedCluster {
 
         @Override
         public String heldUpgrade() {
-            return version < ReplicatedState.VERSION ? hold : null;
+            return version < Records.VERSION ? hold : null;
         }
 
         @Override
@@ -340,14 +341,14 @@ public final class ScriptedCluster {
     }
 
     public ScriptedCluster(boolean fastRelease) {
-        this(fastRelease, Objects.requireNonNullElse(DEFAULT_VERSION.get(), ReplicatedState.VERSION));
+        this(fastRelease, Objects.requireNonNullElse(DEFAULT_VERSION.get(), Records.VERSION));
     }
 
     private ScriptedCluster(boolean fastRelease, int version) {
         this.version = version;
         this.fastRelease = fastRelease;
         // A cluster serves no client before its upgrade.
-        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version == ReplicatedState.VERSION;
+        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version == Records.VERSION;
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }
@@ -358,7 +359,7 @@ public final class ScriptedCluster {
     }
 
     public void completeUpgrade() {
-        version = ReplicatedState.VERSION;
+        version = Records.VERSION;
         advance(Timeouts.defaults().heartbeat());
     }
 

@@ -13,7 +13,7 @@ import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.AtPreviousVersion;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Application;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.format.Origin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

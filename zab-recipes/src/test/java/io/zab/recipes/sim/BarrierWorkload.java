@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Refusal;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Arrives at a barrier with short waits, so that trips race with timeouts and lost sessions. */
 final class BarrierWorkload implements RecipeWorkload {
-    private static final Codec<BarrierState.Command> COMMANDS = Codec.records(BarrierState.Command.class);
+    private static final Codec<BarrierCommand> COMMANDS = Codec.records(BarrierCommand.class);
 
     private final RecipeRun run;
     private final int parties;
@@ -51,7 +52,7 @@ final class BarrierWorkload implements RecipeWorkload {
     @Override
     public void afterRecord(LogEntry entry) {
         waiting.keySet().removeIf(claim -> !run.reference().state().hasClaim(claim));
-        if (entry.command(LogEntry.BARRIERS, COMMANDS) instanceof BarrierState.Command.Arrive arrive
+        if (entry.command(LogEntry.BARRIERS, COMMANDS) instanceof BarrierCommand.Arrive arrive
                 && !(entry.result() instanceof Refusal)) {
             waiting.put(arrive.claim(), run.clients.homeOf(entry.proposer()));
             if (waiting.size() == parties) {

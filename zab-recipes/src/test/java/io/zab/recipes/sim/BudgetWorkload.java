@@ -1,5 +1,7 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -29,10 +31,10 @@ final class BudgetWorkload implements RecipeWorkload {
         String namespace = run.pick(NAMESPACES);
         if (run.oneIn(5)) {
             long bytes = run.oneIn(3) ? Budget.UNSET : run.random.nextLong(20_000);
-            Budget.Command command = run.oneIn(2)
-                    ? new Budget.Command.SetBudget(bytes)
-                    : new Budget.Command.SetQuota(namespace, bytes > 0 ? bytes / 4 : bytes);
-            run.expect(node, client.submit(null, client.state().budget(), command, result -> result), done -> {});
+            BudgetCommand command = run.oneIn(2)
+                    ? new BudgetCommand.SetBudget(bytes)
+                    : new BudgetCommand.SetQuota(namespace, bytes > 0 ? bytes / 4 : bytes);
+            run.expect(node, client.submit(null, command, result -> result), done -> {});
         }
         boolean drains = run.oneIn(3);
         for (int i = run.random.nextInt(10); i >= 0; i--) {
@@ -76,12 +78,12 @@ final class BudgetWorkload implements RecipeWorkload {
     @Override
     public String settle() {
         for (SimNode node : run.openNodes()) {
-            Budget.Heap heap = run.reference().state().budget().heaps().get((long) node.id());
+            Heap heap = run.reference().state().budget().heaps().get((long) node.id());
             boolean matters = heap != null
                     || node.heapBytes / 8 < run.reference().state().budget().configured();
             boolean unready = node.server().client().heap().outOfServiceReason().isPresent();
             if (unready
-                    ? !Budget.Heap.TOO_SMALL.equals(heap)
+                    ? !Heap.TOO_SMALL.equals(heap)
                     : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {
                 return node + " has not reported its heap";
             }

@@ -1,5 +1,7 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.recipes.internal.format.View;
@@ -14,7 +16,7 @@ import java.util.TreeMap;
 /** Checks that a client's views equal those of the reference at their zxid, and that no command is applied twice. */
 final class ClientChecks {
     private static final int PART = 80;
-    private static final Codec<Clients.Command> COMMANDS = Codec.records(Clients.Command.class);
+    private static final Codec<ClientCommand> COMMANDS = Codec.records(ClientCommand.class);
 
     private final RecipeRun run;
 
@@ -38,7 +40,7 @@ final class ClientChecks {
 
     void onAttached(SimNode home, RemoteHost client) {
         int id = ClientViews.idOf(client);
-        homes.put(Sessions.label(id).value(), home.id());
+        homes.put(Peers.label(id).value(), home.id());
         if (homes.put(id, home.id()) != null) {
             run.count(Activity.CLIENT_MOVES);
         }
@@ -47,8 +49,8 @@ final class ClientChecks {
 
     /** Returns the entry as the other checks see it: a forwarded record has its client as the proposer. */
     LogEntry afterRecord(LogEntry entry) {
-        Clients.Command command = entry.command(PART, COMMANDS);
-        if (command instanceof Clients.Command.Attach && entry.result() instanceof Long id) {
+        ClientCommand command = entry.command(PART, COMMANDS);
+        if (command instanceof ClientCommand.Attach && entry.result() instanceof Long id) {
             expected.putIfAbsent(id.intValue(), new TreeMap<>());
         }
         expected.forEach((id, history) -> {
@@ -56,11 +58,11 @@ final class ClientChecks {
                 history.put(entry.zxid(), ClientViews.expected(run.reference().engine, id));
             }
         });
-        if (!(command instanceof Clients.Command.Forward forward)
+        if (!(command instanceof ClientCommand.Forward forward)
                 || entry.result().equals(Clients.DETACHED)) {
             return entry;
         }
-        if (forward.number() != Clients.UNORDERED) {
+        if (forward.number() != ClientCommand.UNORDERED) {
             Long before = lastCommand.put(forward.client(), forward.number());
             run.check(before == null || before < forward.number(), "CommandsInOrder", "%s follows %s", forward, before);
         }

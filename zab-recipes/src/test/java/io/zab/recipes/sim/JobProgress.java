@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.command.JobCommand;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
  */
 final class JobProgress {
     private static final Codec<JobCommand> JOBS = Codec.records(JobCommand.class);
-    private static final Codec<UnlaunchedRuns.Command> UNLAUNCHED = Codec.records(UnlaunchedRuns.Command.class);
+    private static final Codec<UnlaunchedRunCommand> UNLAUNCHED = Codec.records(UnlaunchedRunCommand.class);
 
     private record Owed(JobRow.Run run, SimNode node) {}
 
@@ -41,7 +42,7 @@ final class JobProgress {
             } else if (command instanceof JobCommand.Start start && start.cause() == JobCommand.Cause.SCHEDULE) {
                 checkPassedOver(start, job);
             } else if (entry.command(LogEntry.UNLAUNCHED_RUNS, UNLAUNCHED)
-                    instanceof UnlaunchedRuns.Command.Reclaim reclaim) {
+                    instanceof UnlaunchedRunCommand.Reclaim reclaim) {
                 run.count(Activity.GIVEN_BACK_JOB_RUNS);
                 Owed owed = owedByToken.remove(reclaim.token());
                 if (reclaim.skip() && owed != null) {

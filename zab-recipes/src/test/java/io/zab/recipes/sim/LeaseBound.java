@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.Codec;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.state.Sessions;
@@ -10,7 +11,7 @@ import io.zab.recipes.internal.state.Sessions;
  * schedules. It uses one clock, so it also applies under clock faults.
  */
 final class LeaseBound {
-    private static final Codec<Sessions.Command> COMMANDS = Codec.records(Sessions.Command.class);
+    private static final Codec<SessionCommand> COMMANDS = Codec.records(SessionCommand.class);
 
     private final RecipeRun run;
     private final SimNode node;
@@ -24,7 +25,7 @@ final class LeaseBound {
     }
 
     void onPropose(byte[] record) {
-        if (LogEntry.decode(record, LogEntry.SESSIONS, COMMANDS) instanceof Sessions.Command.Open) {
+        if (LogEntry.decode(record, LogEntry.SESSIONS, COMMANDS) instanceof SessionCommand.Open) {
             renewedAt = node.nanoTime();
         }
     }

@@ -1,5 +1,7 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.recipes.Hold;
@@ -26,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Acquires, cancels, releases and revokes a lock, a read-write lock, two semaphores and a watched election. */
 final class LockWorkload implements RecipeWorkload {
-    private static final Codec<LockState.Acquire> COMMANDS = Codec.records(LockState.Acquire.class);
-    private static final Codec<LockExtension.Command> EXTENSION = Codec.records(LockExtension.Command.class);
+    private static final Codec<Acquire> COMMANDS = Codec.records(Acquire.class);
+    private static final Codec<LockCommand> EXTENSION = Codec.records(LockCommand.class);
     private static final int EXTENSION_PART = 18;
     private static final int PERMITS = 3;
 
@@ -227,11 +229,11 @@ final class LockWorkload implements RecipeWorkload {
                     now);
         }
         LockState locks = run.reference().engine.lockState();
-        LockState.Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);
+        Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);
         if (acquire != null) {
             requests.put(acquire.claim(), null);
         }
-        if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockExtension.Command.Campaign campaign) {
+        if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockCommand.Campaign campaign) {
             requests.put(campaign.claim(), null);
         }
         requests.replaceAll((claim, before) -> locks.request(claim));

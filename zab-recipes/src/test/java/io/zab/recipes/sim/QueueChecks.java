@@ -1,5 +1,9 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.ClaimId;
@@ -25,13 +29,13 @@ final class QueueChecks {
     private static final int LIMITS = 67;
     private static final int HISTORY = 91;
     private static final int DELETIONS = 92;
-    private static final Codec<MessageHistory.Fail> TRACED_FAILURES = Codec.records(MessageHistory.Fail.class);
-    private static final Codec<Deletions.Delete> DELETES = Codec.records(Deletions.Delete.class);
-    private static final Codec<DeliveryLimits.Command> LIMIT_COMMANDS = Codec.records(DeliveryLimits.Command.class);
+    private static final Codec<FailWithFrames> TRACED_FAILURES = Codec.records(FailWithFrames.class);
+    private static final Codec<DeleteBatch> DELETES = Codec.records(DeleteBatch.class);
+    private static final Codec<DeliveryCommand> LIMIT_COMMANDS = Codec.records(DeliveryCommand.class);
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
     private static final Codec<OwnBoundsCommand> EXTENDED_COMMANDS = Codec.records(OwnBoundsCommand.class);
     private static final Codec<AttemptCommand> ATTEMPT_COMMANDS = Codec.records(AttemptCommand.class);
-    private static final Codec<TimedOffers.Command> TIMED_COMMANDS = Codec.records(TimedOffers.Command.class);
+    private static final Codec<TimedOfferCommand> TIMED_COMMANDS = Codec.records(TimedOfferCommand.class);
     private static final int EXTENSION = 19;
     private static final int ATTEMPTS = 35;
     private static final int TIMED_OFFERS = 51;
@@ -82,16 +86,16 @@ final class QueueChecks {
 
     /** Returns the record's command, or the one that a command of a later mount version wraps; else null. */
     private QueueCommand unwrap(LogEntry entry) {
-        MessageHistory.Fail traced = entry.command(HISTORY, TRACED_FAILURES);
+        FailWithFrames traced = entry.command(HISTORY, TRACED_FAILURES);
         if (traced != null) {
             return traced.fail().nack();
         }
         AttemptCommand attempt = entry.command(ATTEMPTS, ATTEMPT_COMMANDS);
-        DeliveryLimits.Command limited = entry.command(LIMITS, LIMIT_COMMANDS);
-        if (limited instanceof DeliveryLimits.Command.Take take) {
+        DeliveryCommand limited = entry.command(LIMITS, LIMIT_COMMANDS);
+        if (limited instanceof DeliveryCommand.Take take) {
             attempts.onLimitedTake(take.take().claim(), take.byConsumer());
             return take.take();
-        } else if (limited instanceof DeliveryLimits.Command.Begin begin) {
+        } else if (limited instanceof DeliveryCommand.Begin begin) {
             attempts.onBegun(begin.lease().id(), begin.lease().token());
             return begin.lease();
         } else if (attempt instanceof AttemptCommand.ConsumerTake take) {
@@ -101,7 +105,7 @@ final class QueueChecks {
             return fail.nack();
         } else if (attempt instanceof AttemptCommand.Lose lose) {
             checkToken(lose.id(), lose.token(), entry);
-        } else if (entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOffers.Command.Offer timed) {
+        } else if (entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOfferCommand.Offer timed) {
             deliveryTimes.put(entry.zxid(), timed.time());
             return timed.offer();
         }
@@ -120,10 +124,10 @@ final class QueueChecks {
         run.check(after.size() <= messagesMax, "QueueBounds", "the queue holds %d messages", after.size());
         for (PersistentMap.Node<Long, Message> row : before) {
             long id = row.key();
-            Deletions.Delete purge = entry.command(DELETIONS, DELETES);
+            DeleteBatch purge = entry.command(DELETIONS, DELETES);
             boolean purged = purge != null
                     && row.value().status() != Message.Status.LEASED
-                    && purge.targets().contains(new Deletions.Target(row.value().queue(), id));
+                    && purge.targets().contains(new DeleteBatch.Target(row.value().queue(), id));
             if (purged) {
                 run.check(after.get(id) == null, "PurgeRemoves", "message %d survived its purge", id);
                 run.count(Activity.PURGED_MESSAGES);
@@ -252,7 +256,7 @@ final class QueueChecks {
         if (message.status() != Message.Status.DELAYED && deliveryTimes.containsKey(id)) {
             long time = deliveryTimes.remove(id);
             run.check(
-                    entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOffers.Command.Release release
+                    entry.command(TIMED_OFFERS, TIMED_COMMANDS) instanceof TimedOfferCommand.Release release
                             && release.time() >= time,
                     "NoEarlyTimer",
                     "message %d was released before its time",

@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
@@ -234,7 +235,7 @@ final class RecipeRun implements Workload {
     }
 
     int activeVersion() {
-        int newest = ReplicatedState.VERSION;
+        int newest = Records.VERSION;
         return upgrades ? (int) Math.min(newest, 1 + newest * now() / (leases * leaseNanos)) : newest;
     }
 

@@ -1,5 +1,8 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.Tick;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.recipes.internal.process.Lease;
@@ -14,13 +17,13 @@ import java.util.TreeMap;
 
 /** Checks that a session ends only after its lease has run out, and that no session outlives its process. */
 final class SessionChecks {
-    private static final Codec<Sessions.Command> COMMANDS = Codec.records(Sessions.Command.class);
-    private static final Codec<Timers.Tick> TICKS = Codec.records(Timers.Tick.class);
+    private static final Codec<SessionCommand> COMMANDS = Codec.records(SessionCommand.class);
+    private static final Codec<Tick> TICKS = Codec.records(Tick.class);
 
     private record Owner(SimNode node, Lease lease) {}
 
     /** @param since when the session's suspicion last changed */
-    private record Known(Sessions.Session session, long since) {}
+    private record Known(Session session, long since) {}
 
     private final RecipeRun run;
     private final Map<Long, Owner> owners = new HashMap<>();
@@ -76,7 +79,7 @@ final class SessionChecks {
                 onEnd(each, entry);
             }
         }
-        for (Sessions.Session session : sessions.matching(any -> true)) {
+        for (Session session : sessions.matching(any -> true)) {
             Known before = known.get(session.id());
             if (before == null || !before.session().equals(session)) {
                 known.put(session.id(), new Known(session, run.now()));
@@ -92,7 +95,7 @@ final class SessionChecks {
     }
 
     private void checkTick(LogEntry entry) {
-        Timers.Tick tick = entry.command(LogEntry.TICK, TICKS);
+        Tick tick = entry.command(LogEntry.TICK, TICKS);
         if (tick != null && tick.epoch() != new Zxid(entry.zxid()).epoch()) {
             run.count(Activity.STALE_TICKS);
             run.check(
@@ -104,7 +107,7 @@ final class SessionChecks {
     }
 
     private void onEnd(Known ended, LogEntry entry) {
-        Sessions.Session session = ended.session();
+        Session session = ended.session();
         run.note(run.clients.homeOf(session.peer()), "session ended", name(session));
         run.check(
                 !isValid(session) || (entry.isFor(LogEntry.TICK) && !run.clocksAreSound()),
@@ -116,12 +119,12 @@ final class SessionChecks {
             run.count(Activity.EXPIRIES);
             run.check(session.isSuspected(), "LapseBeforeExpiry", "session %s expired unsuspected", name(session));
             run.checkTimer("the expiry of session " + name(session), ended.since(), session.leaseNanos() * 5 / 4);
-        } else if (entry.command(LogEntry.SESSIONS, COMMANDS) instanceof Sessions.Command.ReleaseGone) {
+        } else if (entry.command(LogEntry.SESSIONS, COMMANDS) instanceof SessionCommand.ReleaseGone) {
             run.count(Activity.FAST_RELEASES);
         }
     }
 
-    private boolean isValid(Sessions.Session session) {
+    private boolean isValid(Session session) {
         Owner owner = owners.get(session.id());
         return owner != null && owner.node().isAlive() && owner.lease().isValid();
     }
@@ -136,7 +139,7 @@ final class SessionChecks {
                 .orElse(null);
     }
 
-    private static String name(Sessions.Session session) {
+    private static String name(Session session) {
         return new Zxid(session.id()).toString();
     }
 }

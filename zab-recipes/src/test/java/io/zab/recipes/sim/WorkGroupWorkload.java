@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.format.Session;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Hold;
@@ -198,7 +199,7 @@ final class WorkGroupWorkload implements RecipeWorkload {
 
     /** Only the owner's own release or the end of its session takes an item away, so a failure moves no other items. */
     private void onOwnershipEnd(Item old, Item next, LogEntry entry) {
-        Sessions.Session session =
+        Session session =
                 run.reference().state().sessions().get(old.owner().session());
         if (session == null) {
             run.count(Activity.ITEM_FAILOVERS);

@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -188,7 +189,7 @@ class NamedWorkerTest extends ScriptedGroup {
         SessionHold other = (SessionHold) ledger.hold(one.items().iterator().next());
         stop(3, Stop.DRAIN);
         WorkState work = cluster.node(1).zab.workState();
-        byte[] plan = work.encode(
+        byte[] plan = Records.encode(
                 new WorkCommand.Plan(List.of(new WorkCommand.Move(kept.item(), kept.token(), other.claim()))));
         cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (result, failure) -> {});
         cluster.run();

@@ -18,7 +18,7 @@ public record Application(String name, String formerName, String namespace) {
     }
 
     public long charge() {
-        return Table.charge(name + formerName + namespace);
+        return Charges.ofRow(name + formerName + namespace);
     }
 
     public String describe() {

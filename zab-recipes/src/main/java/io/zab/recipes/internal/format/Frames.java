@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.format;
 
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import io.zab.Codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +11,11 @@ import java.util.List;
 
 /** Encodes frames, and divides views among them. */
 public final class Frames {
+    public static final Duration LEASE_MAX = Duration.ofHours(1);
+
+    /** A command weighs 1, and 1 more for each of these. */
+    public static final int UNIT_BYTES = 4 << 10;
+
     private static final Codec<Frame> CODEC = Codec.records(Frame.class);
     private static final Codec<View> VIEWS = Codec.records(View.class);
 
@@ -44,4 +51,16 @@ public final class Frames {
             throw new UncheckedIOException(e);
         }
     }
+
+    public static int weightOf(byte[] record) {
+        return 1 + record.length / Frames.UNIT_BYTES;
+    }
+
+
+    public static @Nullable Refusal checkLease(long nanos) {
+        return nanos > 0 && nanos <= LEASE_MAX.toNanos()
+                ? null
+                : Refusal.invalid("the lease is " + Duration.ofNanos(nanos) + ". Use at most one hour on a client");
+    }
+
 }

@@ -89,4 +89,13 @@ public record JobRow(
     public JobRow withAgenda(long zxid, Agenda changed) {
         return new JobRow(zxid, schedules, changed, started, current, past);
     }
+
+    public static String named(String name) {
+        return "job " + Checks.quote(name);
+    }
+
+    public static Refusal unknown(String name) {
+        return new Refusal(Refusal.Cause.NOT_FOUND, "there is no " + named(name) + ". Check the name");
+    }
+
 }

@@ -173,7 +173,7 @@ public sealed interface Query {
     }
 
     @Tag(14)
-    record JobOwner(String name, String schedule, Application claimant, Optional<NameOrigins.Origin> origin)
+    record JobOwner(String name, String schedule, Application claimant, Optional<Origin> origin)
             implements Named {
         @Override
         public Answer answer(Engine node) {

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.format;
 
+import io.zab.recipes.Limits;
 import io.zab.NotAppliedException;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.NameConflictException;
@@ -50,4 +51,10 @@ public record Refusal(Cause cause, String message) {
             case SESSION_ENDED -> new SessionLostException(text);
         };
     }
+
+    public static Refusal tooManyClaims() {
+        return Refusal.limit("this node has " + Limits.CLAIMS_PER_SESSION
+                + " holds, waits and deliveries, which is the limit. Release or acknowledge some first");
+    }
+
 }

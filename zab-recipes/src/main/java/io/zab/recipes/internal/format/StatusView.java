@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.format;
 
+import java.util.TreeSet;
 import io.zab.PeerId;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.job.JobStatus;
@@ -82,7 +83,7 @@ public record StatusView(String name, JobRow job, String schedule, SortedSet<Pee
 
         @Override
         public PeerId node() {
-            return Sessions.label(run.peer());
+            return Peers.label(run.peer());
         }
 
         @Override
@@ -116,4 +117,10 @@ public record StatusView(String name, JobRow job, String schedule, SortedSet<Pee
                     + (end == null ? "RUNNING" : end.outcome()) + "]";
         }
     }
+
+    public static JobStatus of(View.JobInfo info, Namespace namespace) {
+        return new StatusView(
+                namespace.local(info.name()), info.job(), info.scheduleInForce(), new TreeSet<>(info.nodes()));
+    }
+
 }

@@ -24,7 +24,7 @@ public sealed interface View {
 
     /** @param announced the sessions that have announced their application */
     @Tag(1)
-    record OwnSessions(List<Sessions.Session> sessions, List<Long> announced) implements View {}
+    record OwnSessions(List<Session> sessions, List<Long> announced) implements View {}
 
     sealed interface OfClaim extends View {
         ClaimId claim();

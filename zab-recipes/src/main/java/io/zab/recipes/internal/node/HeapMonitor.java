@@ -2,6 +2,9 @@ package io.zab.recipes.internal.node;
 
 import static io.zab.recipes.internal.node.HeapCapacity.MIB;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Feature;
@@ -9,7 +12,7 @@ import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.state.Budget.Heap;
+import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

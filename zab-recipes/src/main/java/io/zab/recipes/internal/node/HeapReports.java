@@ -1,9 +1,11 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.MountHost;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.state.Budget.Heap;
+import io.zab.recipes.internal.format.Heap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -63,7 +65,7 @@ final class HeapReports {
                     || isUsual(self, generous.capacity(), voters);
             verdict = fits ? Verdict.FITS : Verdict.TOO_SMALL;
             if (fits ? isOutdated(reported, own, nearlyFull) : !Heap.TOO_SMALL.equals(reported)) {
-                propose(new Budget.Command.ReportHeap(fits ? own : Heap.TOO_SMALL));
+                propose(new BudgetCommand.ReportHeap(fits ? own : Heap.TOO_SMALL));
             }
         } else {
             verdict = Verdict.UNKNOWN;
@@ -114,16 +116,16 @@ final class HeapReports {
                 forgets = (late || !budget.holds(generous)) && !isUsual(peer, generous.capacity(), voters);
             }
             if (forgets) {
-                propose(new Budget.Command.ForgetHeap(peer));
+                propose(new BudgetCommand.ForgetHeap(peer));
             }
         }
     }
 
-    private void propose(Budget.Command command) {
+    private void propose(BudgetCommand command) {
         proposing = true;
         client.host()
                 .propose(
-                        budget.encode(command),
+                        Records.encode(command),
                         MountHost.Lane.CONTROL,
                         client.settings().proposeTimeout(),
                         (result, failure) -> proposing = false);

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Feature;
@@ -89,11 +91,11 @@ public final class InstanceReporter implements StateListener {
                 || client.host().isSuspended()) {
             return;
         }
-        Instances.Command command = nextCommand();
+        InstanceCommand command = nextCommand();
         if (command == null || client.host().notReadyReason() != null) {
             return;
         }
-        byte[] record = instances.encode(command);
+        byte[] record = Records.encode(command);
         if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
             sending = true;
             client.host()
@@ -106,10 +108,10 @@ public final class InstanceReporter implements StateListener {
         }
     }
 
-    private Instances.@Nullable Command nextCommand() {
-        Instances.Describe own = client.description().describe(host.get(), version);
+    private @Nullable InstanceCommand nextCommand() {
+        InstanceCommand.Describe own = client.description().describe(host.get(), version);
         int self = client.settings().self().value();
-        Instances.Describe stored = instances.of(self);
+        InstanceCommand.Describe stored = instances.of(self);
         boolean listed = (stored != null && stored.process() == own.process())
                 || client.session().id() != 0
                 || !client.application().equals(Application.UNNAMED)
@@ -119,7 +121,7 @@ public final class InstanceReporter implements StateListener {
         }
         // The leader keeps the row of an earlier process with this id, because the id is still reachable.
         if (!listed && stored != null && client.state().sessions().of(self).isEmpty()) {
-            return new Instances.Forget(self);
+            return new InstanceCommand.Forget(self);
         }
         // A lease gives the nodes time to find a new leader.
         long limit = client.scheduler().now() - client.settings().lease().toNanos();
@@ -128,7 +130,7 @@ public final class InstanceReporter implements StateListener {
                         && instances.of(absent.getKey()) != null
                         && !client.host().isReachable(absent.getKey())
                         && client.isLeading())
-                .map(absent -> new Instances.Forget(absent.getKey()))
+                .map(absent -> new InstanceCommand.Forget(absent.getKey()))
                 .findFirst()
                 .orElse(null);
     }

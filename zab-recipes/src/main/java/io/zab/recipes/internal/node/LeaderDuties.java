@@ -1,5 +1,10 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.Tick;
 import io.zab.MountHost;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
@@ -40,7 +45,7 @@ public final class LeaderDuties {
     private static final long IDLE_PATROL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long VERSION_REQUEST_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Gone(Sessions.Command.ReleaseGone command, long until) {}
+    private record Gone(SessionCommand.ReleaseGone command, long until) {}
 
     /**
      * One uninterrupted period as a ready leader. A request that completes late changes only the term that sent it. An
@@ -100,7 +105,7 @@ public final class LeaderDuties {
         begun.requestVersionAt = afterReconnects();
         // This leader does not know which failures its predecessor saw, so it suspects every session.
         if (client.host().isActive()) {
-            begun.toSuspect.add(Sessions.ALL_PEERS);
+            begun.toSuspect.add(SessionCommand.ALL_PEERS);
         }
         patrol(begun);
         scheduleTick();
@@ -138,7 +143,7 @@ public final class LeaderDuties {
 
     /** Activates the newest version while all voters are up, so that its first use needs only a quorum. */
     private void upgrade(Term current) {
-        if (client.state().version() == ReplicatedState.VERSION || current.upgrading) {
+        if (client.state().version() == Records.VERSION || current.upgrading) {
             return;
         }
         long now = client.scheduler().now();
@@ -198,9 +203,9 @@ public final class LeaderDuties {
             current.tickedAt = now;
             current.tickedSinceSync = true;
             Timers timers = client.state().timers();
-            Timers.Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
+            Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
             boolean partial = tick.seen() < client.state().zxid();
-            propose(timers.encode(tick), (result, failure) -> {
+            propose(Records.encode(tick), (result, failure) -> {
                 current.ticking = false;
                 if (partial) {
                     // The pause lets slower followers keep up, so that their reads do not wait for several ticks.
@@ -229,7 +234,7 @@ public final class LeaderDuties {
             // Suspicions wait while the mount is not active, and any number of observers may come and go meanwhile.
             if (term.toSuspect.size() > PENDING_SUSPICIONS_MAX) {
                 term.toSuspect.clear();
-                term.toSuspect.add(Sessions.ALL_PEERS);
+                term.toSuspect.add(SessionCommand.ALL_PEERS);
             }
         }
     }
@@ -240,7 +245,7 @@ public final class LeaderDuties {
         gone.put(
                 peer,
                 new Gone(
-                        new Sessions.Command.ReleaseGone(peer, appliedZxid),
+                        new SessionCommand.ReleaseGone(peer, appliedZxid),
                         client.scheduler().now() + lifetime));
         if (term != null) {
             releaseGone(term);
@@ -255,7 +260,7 @@ public final class LeaderDuties {
         releaseGone(current);
         int self = client.settings().self().value();
         Set<Integer> watched = new TreeSet<>();
-        for (Sessions.Session session : client.state().sessions().matching(each -> !each.isSuspected())) {
+        for (Session session : client.state().sessions().matching(each -> !each.isSuspected())) {
             watched.add(client.state().clients().nodeOf(session.peer()));
         }
         for (int peer : watched) {
@@ -272,7 +277,7 @@ public final class LeaderDuties {
         // A standalone node has no peers to watch.
         boolean idle = current.toSuspect.isEmpty()
                 && current.suspecting.isEmpty()
-                && client.state().version() == ReplicatedState.VERSION
+                && client.state().version() == Records.VERSION
                 && client.host().isStandalone();
         long gap = idle
                 ? IDLE_PATROL_NANOS
@@ -290,7 +295,7 @@ public final class LeaderDuties {
                 current.serverSeenAt.remove(server);
             } else if (now - current.serverSeenAt.computeIfAbsent(server, any -> now) >= SERVER_LOST_NANOS) {
                 current.serverSeenAt.remove(server);
-                propose(clients.encode(new Clients.Command.DetachAll(server)), (result, failure) -> {});
+                propose(Records.encode(new ClientCommand.DetachAll(server)), (result, failure) -> {});
             }
         }
     }
@@ -298,7 +303,7 @@ public final class LeaderDuties {
     private void proposeSuspicion(Term current, int peer) {
         if (current.suspecting.add(peer)) {
             current.toSuspect.remove(peer);
-            propose(client.state().sessions().encode(new Sessions.Command.Suspect(peer)), (result, failure) -> {
+            propose(Records.encode(new SessionCommand.Suspect(peer)), (result, failure) -> {
                 current.suspecting.remove(peer);
                 if (failure != null) {
                     current.toSuspect.add(peer);
@@ -313,7 +318,7 @@ public final class LeaderDuties {
         gone.forEach((peer, each) -> {
             if (!client.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
                 propose(
-                        client.state().sessions().encode(each.command()),
+                        Records.encode(each.command()),
                         (result, failure) -> current.releasing.remove(peer));
             }
         });

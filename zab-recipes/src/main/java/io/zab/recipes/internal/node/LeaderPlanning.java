@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.command.WorkCommand;
@@ -123,7 +124,7 @@ public final class LeaderPlanning implements StateListener {
         inFlight.add(group);
         client.host()
                 .propose(
-                        work.encode(new WorkCommand.Plan(moves)),
+                        Records.encode(new WorkCommand.Plan(moves)),
                         MountHost.Lane.CONTROL,
                         client.settings().proposeTimeout(),
                         (result, failure) -> client.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {

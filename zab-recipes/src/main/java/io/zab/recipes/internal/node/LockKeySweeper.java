@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Feature;
@@ -129,7 +130,7 @@ public final class LockKeySweeper implements StateListener {
             inFlight++;
             client.host()
                     .propose(
-                            store.encode(new ConfigCommand.Commit(0, batch)),
+                            Records.encode(new ConfigCommand.Commit(0, batch)),
                             MountHost.Lane.PRIORITY,
                             client.settings().proposeTimeout(),
                             (result, failure) -> inFlight--);

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.OwnerChange;
+import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
@@ -32,12 +34,12 @@ public final class NodeViews implements Views {
     }
 
     @Override
-    public List<Sessions.Session> ownSessions() {
+    public List<Session> ownSessions() {
         return state.sessions().of(node.client().settings().self().value());
     }
 
     @Override
-    public Sessions.@Nullable Session session(long id) {
+    public @Nullable Session session(long id) {
         return state.sessions().get(id);
     }
 
@@ -75,7 +77,7 @@ public final class NodeViews implements Views {
     }
 
     @Override
-    public List<WorkState.OwnerChange> ownerChanges() {
+    public List<OwnerChange> ownerChanges() {
         return node.workState().ownerChanges();
     }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.Peers;
 import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Overview;
@@ -59,7 +60,7 @@ public final class OverviewReader {
         synchronized (engine.client()) {
             requests = engine.lockState().requests();
             Sessions sessions = engine.client().state().sessions();
-            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Sessions.label(session.peer())));
+            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));
             QueueState queues = engine.queueState();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
             jobTotals = reader.addJobs(engine.jobState());
@@ -131,7 +132,7 @@ public final class OverviewReader {
         for (PersistentMap.Node<String, JobRow> row : state.jobs()) {
             JobRow job = row.value();
             if (job.current().exists()) {
-                running.merge(Sessions.label(job.current().peer()), 1, Integer::sum);
+                running.merge(Peers.label(job.current().peer()), 1, Integer::sum);
             }
             paused += job.agenda().paused() ? 1 : 0;
             for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) {

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -78,7 +79,7 @@ public final class OverviewViews {
                                         new Overview.Group(group.name(), group.owned(), group.unowned(), group.items()))
                                 .toList(),
                         answer.all(View.JobInfo.class)
-                                .map(job -> JobViews.status(job, namespace))
+                                .map(job -> StatusView.of(job, namespace))
                                 .toList(),
                         new Overview.Totals(
                                 totals.holders(),

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
 import io.zab.FailoverStep;
 import io.zab.Mount;
@@ -96,7 +97,7 @@ public final class RecipeMount extends RecipeThreads
 
     /** Creates the mount. To be called once. */
     public Mount<?, ?, ?> mount() {
-        return Mount.withListener(MOUNT_ID, "recipes", ReplicatedState.VERSION, RAW, this, this);
+        return Mount.withListener(MOUNT_ID, "recipes", Records.VERSION, RAW, this, this);
     }
 
     private MountHost host() {
@@ -176,7 +177,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
-        CompletableFuture<?> future = host().propose(record, ReplicatedState.versionOf(record), deadline, lane);
+        CompletableFuture<?> future = host().propose(record, Records.versionOf(record), deadline, lane);
         OverloadedException overload = lane == MountHost.Lane.DIRECT_WAITING ? overloadOf(future) : null;
         if (overload == null) {
             forward(future, completion);
@@ -198,7 +199,7 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
         CompletableFuture<?> future =
-                host().propose(record, ReplicatedState.versionOf(record), deadline, MountHost.Lane.PRIORITY);
+                host().propose(record, Records.versionOf(record), deadline, MountHost.Lane.PRIORITY);
         if (waitsForRoom() && overloadOf(future) != null) {
             return false;
         }
@@ -208,7 +209,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
-        return host().propose(record, ReplicatedState.versionOf(record), NEVER, lane);
+        return host().propose(record, Records.versionOf(record), NEVER, lane);
     }
 
     @Override

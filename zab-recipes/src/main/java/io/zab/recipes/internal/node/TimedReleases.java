@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.Scheduler;
@@ -65,7 +67,7 @@ public final class TimedReleases implements StateListener {
             awaited = Long.MIN_VALUE;
             client.host()
                     .propose(
-                            offers.encode(new TimedOffers.Command.Release(now.getAsLong())),
+                            Records.encode(new TimedOfferCommand.Release(now.getAsLong())),
                             MountHost.Lane.CONTROL,
                             client.settings().proposeTimeout(),
                             (result, failure) -> checkAfter(GAP_MILLIS));

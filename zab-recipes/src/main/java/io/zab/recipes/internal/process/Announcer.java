@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Feature;
@@ -26,7 +29,7 @@ final class Announcer implements StateListener {
 
     /** Returns whether the session's claims may be sent. If not, they are flushed after the announcement. */
     boolean announce(long session) {
-        Applications applications = client.state().applications();
+        
         if (!isMissing(session)) {
             return true;
         }
@@ -34,12 +37,10 @@ final class Announcer implements StateListener {
         if (announcedSession != session || announcedVersion != version) {
             announcedVersion = version;
             announcedSession = session;
-            var announce = new Applications.Announce(session, client.application());
+            var announce = new Announce(session, client.application());
             byte[] record = client.isActive(Feature.LAPSING_OWNERS)
-                    ? client.state()
-                            .origins()
-                            .encode(new NameOrigins.Announce(announce, Objects.requireNonNull(client.origin())))
-                    : applications.encode(announce);
+                    ? Records.encode(new AnnounceOrigin(announce, Objects.requireNonNull(client.origin())))
+                    : Records.encode(announce);
             client.outbox().send(record, failure -> {
                 if (failure == null) {
                     client.views()

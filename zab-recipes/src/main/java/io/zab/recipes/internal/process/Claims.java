@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
@@ -46,7 +48,7 @@ public final class Claims {
         if (client.isClosed()) {
             claim.fail(client.closedException());
         } else if (unsent.size() + sent.size() + withdrawing >= Limits.CLAIMS_PER_SESSION) {
-            claim.fail(ReplicatedState.tooManyClaims().toException());
+            claim.fail(Refusal.tooManyClaims().toException());
         } else {
             claim.follows = client.outbox().issued();
             resubmit(claim);
@@ -89,7 +91,7 @@ public final class Claims {
             return;
         }
         withdrawing++;
-        client.outbox().send(client.state().sessions().encode(new Sessions.Command.Withdraw(id)), failure -> {
+        client.outbox().send(Records.encode(new SessionCommand.Withdraw(id)), failure -> {
             withdrawing--;
             waiter.done(failure);
         });

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
@@ -15,7 +17,7 @@ import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.node.HeapMonitor;
 import io.zab.recipes.internal.node.LeaderDuties;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.DataInput;
@@ -236,12 +238,11 @@ public final class RecipeClient {
     }
 
     /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
-    public <C, T> CompletableFuture<T> submit(
-            @Nullable Refusal refusal, RecipeState<C> part, C command, Function<Object, T> mapping) {
+    public <T> CompletableFuture<T> submit(@Nullable Refusal refusal, Command command, Function<Object, T> mapping) {
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
-        byte[] record = part.encode(command);
+        byte[] record = Records.encode(command);
         return operation(completion -> proposeOrWait(record, completion), mapping);
     }
 
@@ -314,7 +315,7 @@ public final class RecipeClient {
 
     /** Like {@link #proposeOrWait}, for a record that bulk writes must not shut out, such as an acknowledgement. */
     public void proposeWithPriority(byte[] record, RecipeHost.Completion completion) {
-        int version = ReplicatedState.versionOf(record);
+        int version = Records.versionOf(record);
         boolean open = version == 1 || gate(version).isOpen();
         if (!open || !tryPropose(record, completion)) {
             proposeOrWait(record, completion);
@@ -326,7 +327,7 @@ public final class RecipeClient {
      * record of a later version than 1 first passes its {@link VersionGate}.
      */
     public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
-        int version = ReplicatedState.versionOf(record);
+        int version = Records.versionOf(record);
         if (version == 1 || gate(version).isOpen()) {
             host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
             return;

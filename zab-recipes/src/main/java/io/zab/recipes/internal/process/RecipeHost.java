@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
@@ -120,7 +121,7 @@ public interface RecipeHost extends Platform {
 
     /** Returns the active version of the mount. The default suits a host whose nodes all run this code. */
     default int activeVersion() {
-        return ReplicatedState.VERSION;
+        return Records.VERSION;
     }
 
     /** See {@link MountHost#requestVersion}. */

@@ -4,7 +4,7 @@ import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Application;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.transport.Waiting;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

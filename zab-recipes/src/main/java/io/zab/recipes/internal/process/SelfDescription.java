@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.state.Instances;
@@ -9,7 +10,7 @@ import java.util.List;
 /** Builds what this process reports to {@link Instances}. It reads no state. All methods run under the client's monitor. */
 public final class SelfDescription {
     private final RecipeClient client;
-    private final List<Instances.Rejection> rejections = new ArrayList<>();
+    private final List<InstanceCommand.Rejection> rejections = new ArrayList<>();
 
     SelfDescription(RecipeClient client) {
         this.client = client;
@@ -18,15 +19,15 @@ public final class SelfDescription {
     /** Notes that a setting keeps its last good value. Only the latest keys are reported. */
     public void onSettingRejected(String key, long revision, String error) {
         rejections.removeIf(earlier -> earlier.key().equals(key));
-        rejections.add(new Instances.Rejection(key, revision, FailureText.of(error)));
-        if (rejections.size() > Instances.REJECTIONS_MAX) {
+        rejections.add(new InstanceCommand.Rejection(key, revision, FailureText.of(error)));
+        if (rejections.size() > InstanceCommand.REJECTIONS_MAX) {
             rejections.remove(0);
         }
     }
 
-    public Instances.Describe describe(String host, String version) {
+    public InstanceCommand.Describe describe(String host, String version) {
         Application application = client.application();
-        return new Instances.Describe(
+        return new InstanceCommand.Describe(
                 client.settings().processId(),
                 application.name(),
                 application.namespace(),

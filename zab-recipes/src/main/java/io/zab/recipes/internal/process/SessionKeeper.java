@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
@@ -63,7 +66,7 @@ public final class SessionKeeper {
     /** Returns the lease if the session is valid and not suspected; else null. */
     public @Nullable Lease usableLease() {
         Lease lease = current == null ? null : current.lease;
-        Sessions.Session session = lease == null ? null : client.views().session(lease.session());
+        Session session = lease == null ? null : client.views().session(lease.session());
         return lease != null && session != null && !session.isSuspected() && lease.isValid() ? lease : null;
     }
 
@@ -91,9 +94,7 @@ public final class SessionKeeper {
 
     private void proposeOpen(Attempt attempt) {
         RecipeHost.Settings settings = client.settings();
-        byte[] open = client.state()
-                .sessions()
-                .encode(new Sessions.Command.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
+        byte[] open = Records.encode(new SessionCommand.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
         client.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
             if (isCurrent(attempt) && attempt.id == 0) {
                 lastFailure = failure;
@@ -112,7 +113,7 @@ public final class SessionKeeper {
         if (attempt == null || (attempt.id == 0 && !findOpened(attempt))) {
             return;
         }
-        Sessions.Session session = client.views().session(attempt.id);
+        Session session = client.views().session(attempt.id);
         if (attempt.lease != null && !attempt.lease.isValid()) {
             lapse(
                     attempt,
@@ -136,7 +137,7 @@ public final class SessionKeeper {
     }
 
     private boolean findOpened(Attempt attempt) {
-        List<Sessions.Session> own = client.views().ownSessions().stream()
+        List<Session> own = client.views().ownSessions().stream()
                 .filter(session -> session.nonce() == attempt.nonce)
                 .toList();
         if (own.isEmpty()) {
@@ -155,7 +156,7 @@ public final class SessionKeeper {
     }
 
     private void refute(Attempt attempt, long suspicion) {
-        byte[] refute = client.state().sessions().encode(new Sessions.Command.Refute(attempt.id, suspicion));
+        byte[] refute = Records.encode(new SessionCommand.Refute(attempt.id, suspicion));
         client.host().propose(refute, MountHost.Lane.URGENT, client.settings().lease(), (result, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
@@ -183,7 +184,7 @@ public final class SessionKeeper {
                 return;
             }
             lastFailure = failure;
-            Sessions.Session session = client.views().session(attempt.id);
+            Session session = client.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
                 extend(attempt, began);
             }
@@ -252,7 +253,7 @@ public final class SessionKeeper {
 
     void end() {
         if (stoppedSession != 0) {
-            byte[] close = client.state().sessions().encode(new Sessions.Command.Close(stoppedSession));
+            byte[] close = Records.encode(new SessionCommand.Close(stoppedSession));
             // If this proposal fails, the session expires later by itself.
             client.host()
                     .propose(close, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {});

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
@@ -22,9 +24,9 @@ public interface Views {
     long zxid();
 
     /** Returns the sessions of this node or client, oldest first. */
-    List<Sessions.Session> ownSessions();
+    List<Session> ownSessions();
 
-    Sessions.@Nullable Session session(long id);
+    @Nullable Session session(long id);
 
     boolean isAnnounced(long session, boolean withOrigin);
 
@@ -40,7 +42,7 @@ public interface Views {
     List<View.OwnedItem> items(ClaimId worker);
 
     /** Returns what the last record changed for the owners of items. */
-    List<WorkState.OwnerChange> ownerChanges();
+    List<OwnerChange> ownerChanges();
 
     // ---- Queries. A completion gets an Answer
 

@@ -23,7 +23,6 @@ public record ClientSettings(
     /** It is longer than a node's, because a change of servers may follow an election. */
     public static final Duration DEFAULT_LEASE = Duration.ofSeconds(6);
 
-    public static final Duration LEASE_MAX = Duration.ofHours(1);
 
     @Override
     public String toString() {

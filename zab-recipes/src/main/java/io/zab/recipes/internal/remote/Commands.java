@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
@@ -71,7 +72,7 @@ final class Commands {
         while ((host.uplink.isAnswering()
                         || (host.uplink.isAttached() && host.client().isClosed()))
                 && !unsent.isEmpty()
-                && lastNumber - acknowledged() < Clients.WINDOW
+                && lastNumber - acknowledged() < ClientCommand.WINDOW
                 && sentBytes < windowBytes) {
             Request command = unsent.iterator().next();
             unsent.remove(command);

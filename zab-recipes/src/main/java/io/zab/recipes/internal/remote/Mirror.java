@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.OwnerChange;
+import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
@@ -29,7 +31,7 @@ final class Mirror implements Views {
     private final Map<ClaimId, View.OfClaim> claims = new LinkedHashMap<>();
     private final Map<ClaimId, Map<String, View.OwnedItem>> items = new LinkedHashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
-    private final List<WorkState.OwnerChange> ownerChanges = new ArrayList<>();
+    private final List<OwnerChange> ownerChanges = new ArrayList<>();
     private View.OwnSessions own = NO_SESSIONS;
     private long zxid;
 
@@ -96,11 +98,11 @@ final class Mirror implements Views {
             fetchMissingValue(claim.claim());
         } else if (view instanceof View.OwnedItem item) {
             items.computeIfAbsent(item.owner(), any -> new TreeMap<>()).put(item.name(), item);
-            ownerChanges.add(new WorkState.OwnerChange(item.owner(), item.name()));
+            ownerChanges.add(new OwnerChange(item.owner(), item.name()));
         } else if (view instanceof View.LostItem lost) {
             items.computeIfPresent(
                     lost.owner(), (any, owned) -> owned.remove(lost.name()) != null && owned.isEmpty() ? null : owned);
-            ownerChanges.add(new WorkState.OwnerChange(lost.owner(), lost.name()));
+            ownerChanges.add(new OwnerChange(lost.owner(), lost.name()));
         }
     }
 
@@ -134,13 +136,13 @@ final class Mirror implements Views {
     }
 
     @Override
-    public List<Sessions.Session> ownSessions() {
+    public List<Session> ownSessions() {
         return own.sessions();
     }
 
     @Override
-    public Sessions.@Nullable Session session(long id) {
-        for (Sessions.Session session : own.sessions()) {
+    public @Nullable Session session(long id) {
+        for (Session session : own.sessions()) {
             if (session.id() == id) {
                 return session;
             }
@@ -186,7 +188,7 @@ final class Mirror implements Views {
     }
 
     @Override
-    public List<WorkState.OwnerChange> ownerChanges() {
+    public List<OwnerChange> ownerChanges() {
         return ownerChanges;
     }
 

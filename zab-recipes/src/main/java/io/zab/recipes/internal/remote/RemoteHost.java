@@ -1,5 +1,10 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NotAppliedException;
@@ -36,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs an {@link Engine} without a node, through a server's {@link Gateway}. The public methods suit any thread. */
 public final class RemoteHost implements RecipeHost {
-    /** The capacity for the application's pending writes; see {@link Admission#weightOf}. */
+    /** The capacity for the application's pending writes; see {@link Frames#weightOf}. */
     private static final int WEIGHT_MAX = 16_384;
 
-    private static final int RECORD_BYTES_MAX = Link.FRAME_BYTES_MAX - Clients.FORWARD_BYTES;
+    private static final int RECORD_BYTES_MAX = Link.FRAME_BYTES_MAX - ClientCommand.FORWARD_BYTES;
 
     /** As on a node, some rejections come later, so that a stage which retries at once cannot overflow its stack. */
     private static final int DEFERRED_REJECTION_EVERY = 32;
@@ -58,10 +63,10 @@ public final class RemoteHost implements RecipeHost {
     private int id;
     private long identity;
     private boolean closed;
-    private Instances.@Nullable Describe described;
+    private InstanceCommand.@Nullable Describe described;
 
     public RemoteHost(Platform platform, Link.Dialer dialer, ClientSettings settings) {
-        Checks.require(CommandRules.checkLease(Checks.nanos(settings.lease())));
+        Checks.require(Frames.checkLease(Checks.nanos(settings.lease())));
         this.platform = platform;
         this.settings = settings;
         this.uplink = new Uplink(this, dialer);
@@ -133,7 +138,7 @@ public final class RemoteHost implements RecipeHost {
         boolean sameClient = id == 0 || (id == attached.client() && identity == asIdentity);
         id = attached.client();
         identity = asIdentity;
-        useLabel(Sessions.label(id));
+        useLabel(Peers.label(id));
         reads.resume();
         List<Runnable> completions = commands.resume(attached, sameClient);
         boolean consistent = mirror.replace(attached.zxid(), views);
@@ -170,11 +175,11 @@ public final class RemoteHost implements RecipeHost {
     void describe() {
         String text = settings.description();
         int space = text.lastIndexOf(' ');
-        Instances.Describe current =
+        InstanceCommand.Describe current =
                 client().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
         if (!text.isEmpty() && !current.equals(described) && !client().isClosed()) {
             described = current;
-            commands.add(client().state().instances().encode(current), NEVER, (result, failure) -> {
+            commands.add(Records.encode(current), NEVER, (result, failure) -> {
                 if (failure != null && !(failure instanceof PayloadTooLargeException)) {
                     described = null;
                 }
@@ -245,8 +250,8 @@ public final class RemoteHost implements RecipeHost {
         }
         // Bulk writes must not shut out claims and releases, whose number has its own limits.
         boolean exempt =
-                lane == MountHost.Lane.CONTROL || (lane == MountHost.Lane.PRIORITY && Admission.weightOf(record) == 1);
-        int weight = exempt ? 0 : Admission.weightOf(record);
+                lane == MountHost.Lane.CONTROL || (lane == MountHost.Lane.PRIORITY && Frames.weightOf(record) == 1);
+        int weight = exempt ? 0 : Frames.weightOf(record);
         if (!exempt && !reserve(weight, lane, deadline)) {
             return false;
         }

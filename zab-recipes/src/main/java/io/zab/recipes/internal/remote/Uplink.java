@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
@@ -394,7 +395,7 @@ final class Uplink {
         }
 
         private void onAttached(Frame.Attached full) {
-            LOG.info("Connected to {} as client {}", link.address(), Sessions.label(full.client()));
+            LOG.info("Connected to {} as client {}", link.address(), Peers.label(full.client()));
             attached = true;
             attachments++;
             unfinishedAttaches = 0;

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
@@ -15,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The application of each session that has announced one. A session gets no claims while its application has a session
  * that announced another namespace earlier. Otherwise a deploy that changes the namespace would grant each lock twice.
  */
-public final class Applications extends RecipeState<Applications.Announce> {
-    public record Announce(long session, Application application) {}
+public final class Applications extends RecipeState<Announce> {
 
     private record Row(Application application, long zxid) {}
 
@@ -29,7 +30,7 @@ public final class Applications extends RecipeState<Applications.Announce> {
     private final Map<Long, Optional<Refusal>> checked = new TreeMap<>();
 
     Applications(ReplicatedState state) {
-        super(state, 52, Codec.records(Announce.class));
+        super(state, Announce.class);
     }
 
     public Application of(long session) {
@@ -93,7 +94,7 @@ public final class Applications extends RecipeState<Applications.Announce> {
                 return Optional.of(new Refusal(
                         Refusal.Cause.IN_USE,
                         mine.describe() + " has the namespace " + Checks.quote(mine.namespace()) + " on this node, but "
-                                + Checks.quote(other.namespace()) + " on peer " + Sessions.label(peer)
+                                + Checks.quote(other.namespace()) + " on peer " + Peers.label(peer)
                                 + ", so their locks would not exclude each other. Stop the older instances, or give"
                                 + " separate deployments different names with zab.application"));
             }

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.Heap;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.collect.PersistentMap;
@@ -16,43 +18,17 @@ import org.jspecify.annotations.Nullable;
  * <p>The voters report their heaps through the log, so all nodes refuse the same records. Lowering a limit removes
  * nothing. Small namespaces share a margin above the limit, and none of them takes more than it leaves free.
  */
-public final class Budget extends RecipeState<Budget.Command> {
+public final class Budget extends RecipeState<BudgetCommand> {
     /** Restores the default budget, or removes a quota. */
     public static final long UNSET = -1;
 
-    public static final long BYTES_MAX = 1L << 50;
+    public static final long BYTES_MAX = Heap.BYTES_MAX;
 
     private static final int NAMESPACES_MAX = 1024;
     private static final int MARGIN_DIVISOR = 8;
     private static final long RESERVE_MIN_BYTES = 1 << 20;
 
-    public sealed interface Command {
-        @Tag(1)
-        record SetBudget(long bytes) implements Command {}
 
-        @Tag(2)
-        record SetQuota(String namespace, long bytes) implements Command {}
-
-        @Tag(3)
-        record ReportHeap(Heap heap) implements Command {}
-
-        /** The peer is no longer a voter. */
-        @Tag(4)
-        record ForgetHeap(int peer) implements Command {}
-    }
-
-    /**
-     * @param capacity the state that a node's heap can hold, in bytes
-     * @param storeBytes how much of that the server's key-value store takes
-     */
-    public record Heap(long capacity, long storeBytes) {
-        /** The report of a voter that has no room for the state. It limits nothing, in any release. */
-        public static final Heap TOO_SMALL = new Heap(BYTES_MAX, 0);
-
-        public long free() {
-            return capacity - storeBytes;
-        }
-    }
 
     /** One row at most, under key 0. */
     private final Table<Long, Long> setting = new Table<>(Codec.longs(), Codec.longs(), (key, bytes) -> 0);
@@ -63,7 +39,7 @@ public final class Budget extends RecipeState<Budget.Command> {
     private long smallestPeer;
 
     Budget(ReplicatedState state) {
-        super(state, 72, Codec.records(Command.class));
+        super(state, BudgetCommand.class);
     }
 
     public long configured() {
@@ -168,10 +144,10 @@ public final class Budget extends RecipeState<Budget.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Command.SetBudget set) {
+    protected Object apply(BudgetCommand command) {
+        if (command instanceof BudgetCommand.SetBudget set) {
             return update(setting, 0L, set.bytes());
-        } else if (command instanceof Command.SetQuota set) {
+        } else if (command instanceof BudgetCommand.SetQuota set) {
             if (!NamespaceUsage.namespaceOf(set.namespace() + ":").equals(set.namespace())) {
                 return Refusal.invalid("the namespace is " + Checks.quote(set.namespace())
                         + ". Use at most 64 ASCII letters, digits, dots, hyphens and underscores");
@@ -179,7 +155,7 @@ public final class Budget extends RecipeState<Budget.Command> {
             return set.bytes() != UNSET && quotas.size() >= NAMESPACES_MAX && quotaOf(set.namespace()) == null
                     ? Refusal.limit("the cluster has " + NAMESPACES_MAX + " quotas, which is the limit. Remove one")
                     : update(quotas, set.namespace(), set.bytes());
-        } else if (command instanceof Command.ReportHeap report) {
+        } else if (command instanceof BudgetCommand.ReportHeap report) {
             Refusal refusal = Checks.first(
                     Checks.range("capacity", report.heap().capacity(), 0, BYTES_MAX),
                     Checks.range("storeBytes", report.heap().storeBytes(), 0, BYTES_MAX));
@@ -188,7 +164,7 @@ public final class Budget extends RecipeState<Budget.Command> {
             }
             heaps.put((long) state.proposer(), report.heap());
         } else {
-            heaps.remove((long) ((Command.ForgetHeap) command).peer());
+            heaps.remove((long) ((BudgetCommand.ForgetHeap) command).peer());
         }
         reindex();
         return true;

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.Tag;
@@ -20,15 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each connection of a client has a higher generation than the last, and only the latest one has an effect. So
  * after an attach, the stored results show what became of every command that the client has sent.
  */
-public final class Clients extends RecipeState<Clients.Command> {
-    /** The most commands of one client that are not acknowledged. */
-    public static final int WINDOW = 256;
+public final class Clients extends RecipeState<ClientCommand> {
 
-    /** What {@link Command.Forward} adds to the size of a record. */
-    public static final int FORWARD_BYTES = 35;
 
-    /** The number of an idempotent command that may overtake others. Its result is not stored. */
-    public static final long UNORDERED = 0;
 
     public static final Refusal DETACHED = Refusal.invalid("the client's connection has been replaced");
     public static final Refusal FEWER_NAMESPACES = Refusal.invalid("the client's token has lost a namespace");
@@ -36,34 +33,11 @@ public final class Clients extends RecipeState<Clients.Command> {
     static final int SESSIONS_MAX = 64;
     static final int CLAIMS_BEYOND_BUDGET_MAX = 256;
 
-    private static final int CODE = 80;
     private static final long RETENTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The most clients with the same namespaces, including detached ones. */
     private static final int NAMESAKES_MAX = 20_000;
 
-    public sealed interface Command {
-        /**
-         * Creates a client, or moves it to the proposer. The result is its id.
-         *
-         * @param key the hash of its secret
-         * @param namespaces empty if it may use all
-         */
-        @Tag(1)
-        record Attach(String key, long generation, List<String> namespaces) implements Command {}
-
-        /** Applies a record with the client as its proposer, and forgets the acknowledged results. */
-        @Tag(2)
-        record Forward(int client, long generation, long number, long acknowledged, byte[] record) implements Command {}
-
-        /** Ends a generation, and suspects the client's sessions. */
-        @Tag(3)
-        record Detach(int client, long generation) implements Command {}
-
-        /** Detaches the clients of a server that stays unreachable. */
-        @Tag(4)
-        record DetachAll(int server) implements Command {}
-    }
 
     /**
      * @param server 0 while it is detached
@@ -92,13 +66,9 @@ public final class Clients extends RecipeState<Clients.Command> {
     private final Map<Integer, Set<Integer>> byServer = new TreeMap<>();
 
     Clients(ReplicatedState state) {
-        super(state, CODE, Codec.records(Command.class));
+        super(state, ClientCommand.class);
     }
 
-    /** Returns whether a proposer is a client. */
-    public static boolean isClient(int peer) {
-        return peer > PeerId.MAX;
-    }
 
     public @Nullable Row get(int client) {
         return rows.get((long) client);
@@ -111,7 +81,7 @@ public final class Clients extends RecipeState<Clients.Command> {
 
     /** Returns a node itself, or the server of a client; 0 if that is detached. */
     public int nodeOf(int peer) {
-        if (!isClient(peer)) {
+        if (!Peers.isClient(peer)) {
             return peer;
         }
         Row row = get(peer);
@@ -140,22 +110,22 @@ public final class Clients extends RecipeState<Clients.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (isClient(state.proposer())) {
+    protected Object apply(ClientCommand command) {
+        if (Peers.isClient(state.proposer())) {
             return ReplicatedState.MALFORMED;
-        } else if (command instanceof Command.Forward forward) {
+        } else if (command instanceof ClientCommand.Forward forward) {
             return forward(forward);
-        } else if (command instanceof Command.Attach attach) {
+        } else if (command instanceof ClientCommand.Attach attach) {
             return attach(attach);
-        } else if (command instanceof Command.Detach detach && isAttached(detach.client(), detach.generation())) {
+        } else if (command instanceof ClientCommand.Detach detach && isAttached(detach.client(), detach.generation())) {
             detach(detach.client());
-        } else if (command instanceof Command.DetachAll all) {
+        } else if (command instanceof ClientCommand.DetachAll all) {
             attachedTo(all.server()).forEach(this::detach);
         }
         return true;
     }
 
-    private Object attach(Command.Attach attach) {
+    private Object attach(ClientCommand.Attach attach) {
         Integer known = ids.get(attach.key());
         Row old = known == null ? null : get(known);
         long id = known != null ? known : Objects.requireNonNullElse(lastId.get(0L), (long) PeerId.MAX) + 1;
@@ -187,12 +157,12 @@ public final class Clients extends RecipeState<Clients.Command> {
         return granted.isEmpty() || (!used.isEmpty() && granted.containsAll(used));
     }
 
-    private Object forward(Command.Forward forward) {
+    private Object forward(ClientCommand.Forward forward) {
         int client = forward.client();
         if (!isAttached(client, forward.generation())) {
             return DETACHED;
         }
-        if (forward.number() == UNORDERED) {
+        if (forward.number() == ClientCommand.UNORDERED) {
             return state.applyAs(client, forward.record());
         }
         Row row = rows.require((long) client);
@@ -201,7 +171,7 @@ public final class Clients extends RecipeState<Clients.Command> {
         }
         Object result = state.applyAs(client, forward.record());
         rows.put((long) client, new Row(row.key(), row.namespaces(), row.server(), row.generation(), forward.number()));
-        forgetResults(client, Math.max(forward.acknowledged(), forward.number() - WINDOW));
+        forgetResults(client, Math.max(forward.acknowledged(), forward.number() - ClientCommand.WINDOW));
         Result stored = Result.of(result instanceof Refusal refusal ? new Refusal(refusal.cause(), "") : result);
         results.put(new Numbered(client, forward.number()), stored);
         return result;
@@ -221,7 +191,7 @@ public final class Clients extends RecipeState<Clients.Command> {
         replace(client, new Row(row.key(), row.namespaces(), 0, row.generation(), row.applied()));
         state.sessions().of(client).forEach(state.sessions()::suspect);
         if (state.sessions().of(client).isEmpty()) {
-            state.instances().apply(new Instances.Forget(client));
+            state.instances().apply(new InstanceCommand.Forget(client));
         }
         state.timers().start(this, client, RETENTION_NANOS);
     }
@@ -231,7 +201,7 @@ public final class Clients extends RecipeState<Clients.Command> {
         if (state.sessions().of((int) id).isEmpty()) {
             forgetResults((int) id, Long.MAX_VALUE);
             replace((int) id, null);
-            state.instances().apply(new Instances.Forget((int) id));
+            state.instances().apply(new InstanceCommand.Forget((int) id));
         } else {
             state.timers().start(this, id, RETENTION_NANOS);
         }

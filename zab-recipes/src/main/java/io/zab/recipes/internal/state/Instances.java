@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.collect.PersistentMap;
@@ -13,53 +14,41 @@ import org.jspecify.annotations.Nullable;
  * What each process reports about itself to operators. A part of mount version 4. No rule depends on it. The rows are not
  * charged, because a full cluster must still show its instances.
  */
-public final class Instances extends RecipeState<Instances.Command> {
-    public static final int REJECTIONS_MAX = 8;
+public final class Instances extends RecipeState<InstanceCommand> {
 
-    /** A revision of a setting that the process could not decode. */
-    public record Rejection(String key, long revision, String error) {}
 
-    public sealed interface Command {}
 
-    /** Replaces the proposer's description. */
-    @Tag(1)
-    public record Describe(
-            long process, String application, String namespace, String host, String version, List<Rejection> rejections)
-            implements Command {}
 
-    /** Removes the description of a process that has gone. If it has not, it describes itself again. */
-    @Tag(2)
-    public record Forget(int peer) implements Command {}
 
     /** @param since the leader's time at the process's first description */
-    public record Instance(Describe description, long since) {}
+    public record Instance(InstanceCommand.Describe description, long since) {}
 
     private final Table<Long, Instance> byPeer =
             new Table<>(Codec.longs(), Codec.records(Instance.class), (peer, row) -> 0);
 
     Instances(ReplicatedState state) {
-        super(state, 90, Codec.records(Command.class));
+        super(state, InstanceCommand.class);
     }
 
     public PersistentMap<Long, Instance> byPeer() {
         return byPeer.rows();
     }
 
-    public @Nullable Describe of(long peer) {
+    public InstanceCommand.@Nullable Describe of(long peer) {
         Instance instance = byPeer.get(peer);
         return instance == null ? null : instance.description();
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Forget forget) {
+    protected Object apply(InstanceCommand command) {
+        if (command instanceof InstanceCommand.Forget forget) {
             return byPeer.remove((long) forget.peer()) != null;
         }
-        Describe next = (Describe) command;
+        InstanceCommand.Describe next = (InstanceCommand.Describe) command;
         Stream<String> texts = Stream.concat(
                 Stream.of(next.application(), next.namespace(), next.host(), next.version()),
                 next.rejections().stream().flatMap(each -> Stream.of(each.key(), each.error())));
-        if (next.rejections().size() > REJECTIONS_MAX || texts.anyMatch(text -> text.length() > Limits.NAME_BYTES)) {
+        if (next.rejections().size() > InstanceCommand.REJECTIONS_MAX || texts.anyMatch(text -> text.length() > Limits.NAME_BYTES)) {
             return Refusal.invalid("the description of this instance is too long");
         }
         long peer = state.proposer();

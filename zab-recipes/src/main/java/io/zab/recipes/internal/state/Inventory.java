@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.ClaimId;
 import java.util.Locale;
 import java.util.function.BiPredicate;
@@ -14,22 +15,6 @@ import java.util.stream.Stream;
  * @param remover deletes an item by name and id if it is still deletable, while a record is applied
  */
 public record Inventory(Category category, Supplier<Stream<Item>> items, BiPredicate<String, Long> remover) {
-    /** The constants' names are stored in the log. */
-    public enum Category {
-        MESSAGES,
-        OFFER_KEYS,
-        SETTINGS,
-        COUNTERS,
-        LATCHES,
-        WORK_ITEMS,
-        JOBS,
-        LOCKS,
-        BARRIERS;
-
-        public String label() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
 
     /** @param id the zxid that created or last wrote it; 0 if the state does not keep that */
     public record Item(String name, long id, long bytes, boolean deletable) {}

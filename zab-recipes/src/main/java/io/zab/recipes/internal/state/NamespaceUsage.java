@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Charges;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class NamespaceUsage {
 
     /** Returns the heap of this index, which is large if each name has an id before a colon. */
     long indexBytes() {
-        return (long) bytes.size() * Table.ROW_BYTES / 2;
+        return (long) bytes.size() * Charges.ROW_BYTES / 2;
     }
 
     long total() {

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.ClaimId;
@@ -21,49 +23,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the sealed interface of its commands
  */
-public abstract class RecipeState<C> {
+public abstract class RecipeState<C extends Command> {
     protected final ReplicatedState state;
     private final int code;
-    private final Codec<C> commands;
+    private final Class<C> commands;
 
-    /** @param code the first byte of this part's records; never to be changed or reused */
-    protected RecipeState(ReplicatedState state, int code, Codec<C> commands) {
-        this.state = state;
-        this.code = code;
-        this.commands = commands;
-    }
+protected RecipeState(ReplicatedState state, Class<C> commands) { this(state, Records.codeOf(commands), commands); }
 
-    final int code() {
-        return code;
-    }
+RecipeState(ReplicatedState state, int code, Class<C> commands) { this.state = state; this.code = code; this.commands = commands; }
 
-    /** Encodes a command as a record of this part. Any thread. */
-    public final byte[] encode(C command) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(96);
-        bytes.write(code);
-        try {
-            commands.write(command, new DataOutputStream(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
-    }
 
-    final Object decodeAndApply(byte[] record) {
-        C command = decode(record);
-        return command == null ? ReplicatedState.MALFORMED : apply(command);
-    }
 
-    /** Returns the command of one of this part's records; null if it is malformed. */
-    protected @Nullable C decode(byte[] record) {
-        RecordInput in = new RecordInput(record, 1);
-        try {
-            C command = commands.read(new DataInputStream(in));
-            return in.available() == 0 ? command : null;
-        } catch (IOException e) {
-            return null;
-        }
-    }
+    final int code() { return code; }
+
+final Object decodeAndApply(byte[] record) {
+Command command = Records.decode(record);
+return command == null ? ReplicatedState.MALFORMED : apply(commands.cast(command));
+}
+
+
+
 
     /** Returns the result for the proposer: a {@link Refusal}, a {@code Boolean} or a {@code Long}. */
     protected abstract Object apply(C command);

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.recipes.Limits;
@@ -29,20 +32,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
-    /** The newest version of the mount. */
-    public static final int VERSION = 4;
 
-    /** The parts of mount version 2 have this code or a higher one. */
-    public static final int FIRST_CODE_OF_VERSION_2 = 16;
 
-    /** The parts of mount version 3 have this code or a higher one. */
-    public static final int FIRST_CODE_OF_VERSION_3 = 32;
 
-    /** The parts of mount version 4 have this code or a higher one. */
-    private static final int FIRST_CODE_OF_VERSION_4 = 64;
 
     /** Set in a snapshot's version if it has the {@linkplain Table#optional optional} tables. */
     private static final int WITH_OPTIONAL = 1 << 16;
+
+/** The first mount version that has an {@link Upgrade}. */
+private static final int FIRST_UPGRADE = 3;
 
     /** In the order of their codes. */
     private final List<RecipeState<?>> parts = new ArrayList<>();
@@ -59,8 +57,6 @@ public final class ReplicatedState {
     private final List<ClaimId> changedClaims = new ArrayList<>();
     private final List<Integer> changedClients = new ArrayList<>();
     private final Clients clients = new Clients(this);
-    private final List<Upgrade> upgrades =
-            List.of(new Upgrade(this, FIRST_CODE_OF_VERSION_3), new Upgrade(this, FIRST_CODE_OF_VERSION_4));
     private final Applications applications = new Applications(this);
     private final NameOrigins origins = new NameOrigins(this);
     private final Budget budget = new Budget(this);
@@ -78,7 +74,7 @@ public final class ReplicatedState {
         add(instances);
         add(deletions);
         add(clients);
-        upgrades.forEach(this::add);
+        for (int each = FIRST_UPGRADE; each <= Records.VERSION; each++) { add(new Upgrade(this, each)); }
         add(applications);
         add(origins);
     }
@@ -143,25 +139,10 @@ public final class ReplicatedState {
 
     /** Returns a record whose only effect is to raise {@link #version} to the target; null if none is needed. */
     public byte @Nullable [] upgradeRecord(int target) {
-        for (Upgrade upgrade : upgrades) {
-            if (version < target && versionOfPart(upgrade.code()) == target) {
-                return upgrade.encode(new Upgrade.Command());
-            }
-        }
-        return null;
+        return version < target && target >= FIRST_UPGRADE ? Records.upgradeTo(target) : null;
     }
 
-    /** Returns the mount version that a record needs. */
-    public static int versionOf(byte[] record) {
-        return record.length == 0 ? 1 : versionOfPart(record[0]);
-    }
 
-    private static int versionOfPart(int code) {
-        if (code >= FIRST_CODE_OF_VERSION_4) {
-            return 4;
-        }
-        return code >= FIRST_CODE_OF_VERSION_3 ? 3 : code >= FIRST_CODE_OF_VERSION_2 ? 2 : 1;
-    }
 
     RecipeState<?> part(int code) {
         return Objects.requireNonNull(byCode[code]);
@@ -184,7 +165,7 @@ public final class ReplicatedState {
             return MALFORMED;
         }
         int before = version;
-        version = Math.max(version, versionOf(record));
+        version = Math.max(version, Records.versionOf(record));
         Object result = part.decodeAndApply(record);
         if (result instanceof Refusal) {
             version = before;
@@ -197,17 +178,12 @@ public final class ReplicatedState {
         return record.length == 0 || record[0] < 0 ? null : byCode[record[0]];
     }
 
-    /** Returns a record's command; null if it is malformed. */
-    public @Nullable Object decode(byte[] record) {
-        RecipeState<?> part = partOf(record);
-        return part == null ? null : part.decode(record);
-    }
 
     /** Applies the record that the current one wraps, with a client as its proposer. */
     Object applyAs(int client, byte[] record) {
         proposer = client;
         RecipeState<?> part = partOf(record);
-        return part == null || versionOf(record) > version ? MALFORMED : part.decodeAndApply(record);
+        return part == null || Records.versionOf(record) > version ? MALFORMED : part.decodeAndApply(record);
     }
 
     /** Returns the zxid of the record being applied, or of the last one. */
@@ -285,7 +261,7 @@ public final class ReplicatedState {
     public long[] allowances(long storeBytes) {
         return LongStream.concat(
                         charged.stream()
-                                .mapToLong(table -> Math.min(table.bytes(), (long) Table.ROW_BYTES * table.size())),
+                                .mapToLong(table -> Math.min(table.bytes(), (long) Charges.ROW_BYTES * table.size())),
                         LongStream.of(usage.padding(), storeBytes / 2))
                 .toArray();
     }
@@ -340,7 +316,7 @@ public final class ReplicatedState {
     /** @param needsMemory false if the claim may exceed the memory budget, because it serves to free memory */
     public @Nullable Refusal checkClaim(ClaimId claim, Kind kind, String name, boolean needsMemory) {
         Refusal refusal = checkNewClaim(claim);
-        long bytes = needsMemory ? 2 * Table.charge(name) : 0;
+        long bytes = needsMemory ? 2 * Charges.ofRow(name) : 0;
         return refusal != null
                 ? refusal
                 : Checks.first(
@@ -358,18 +334,14 @@ public final class ReplicatedState {
             return Refusal.invalid("request " + claim.request() + " of this session exists already");
         }
         return claims.size() >= Limits.CLAIMS_PER_SESSION
-                ? tooManyClaims()
+                ? Refusal.tooManyClaims()
                 : applications.checkNamespace(claim.session());
     }
 
-    public static Refusal tooManyClaims() {
-        return Refusal.limit("this node has " + Limits.CLAIMS_PER_SESSION
-                + " holds, waits and deliveries, which is the limit. Release or acknowledge some first");
-    }
 
     public void registerClaim(ClaimId claim, RecipeState<?> part) {
         claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
-        if (Clients.isClient(proposer)) {
+        if (Peers.isClient(proposer)) {
             markChanged(claim);
         }
     }
@@ -390,7 +362,7 @@ public final class ReplicatedState {
 
     /** Returns whether a claim that may serve to free memory is admitted without any. A client gets only a few. */
     public boolean mayExceedBudget(ClaimId claim) {
-        return !Clients.isClient(proposer) || claimsOf(claim.session()).size() < Clients.CLAIMS_BEYOND_BUDGET_MAX;
+        return !Peers.isClient(proposer) || claimsOf(claim.session()).size() < Clients.CLAIMS_BEYOND_BUDGET_MAX;
     }
 
     public Set<ClaimId> claimIdsOf(long session) {
@@ -404,7 +376,7 @@ public final class ReplicatedState {
 
     /** Returns whether the proposer may act on a claim. A node is trusted with all, and a client only with its own. */
     public boolean mayUse(ClaimId claim) {
-        return !Clients.isClient(proposer) || sessions.belongsToProposer(claim.session());
+        return !Peers.isClient(proposer) || sessions.belongsToProposer(claim.session());
     }
 
     public boolean hasClaim(ClaimId claim) {
@@ -423,7 +395,7 @@ public final class ReplicatedState {
     }
 
     void markChangedClient(int peer) {
-        if (Clients.isClient(peer)) {
+        if (Peers.isClient(peer)) {
             changedClients.add(peer);
         }
     }
@@ -469,9 +441,9 @@ public final class ReplicatedState {
     public Runnable read(DataInput in, LongConsumer beforeRows) throws IOException {
         int header = in.readInt();
         int stored = header & ~WITH_OPTIONAL;
-        if (stored < 1 || stored > VERSION) {
+        if (stored < 1 || stored > Records.VERSION) {
             throw new IOException("the recipes' snapshot has version " + stored
-                    + ", and this node reads only up to version " + VERSION + ". Upgrade zab-recipes");
+                    + ", and this node reads only up to version " + Records.VERSION + ". Upgrade zab-recipes");
         }
         long at = in.readLong();
         if (stored >= Feature.BUDGET.version()) {
@@ -479,7 +451,7 @@ public final class ReplicatedState {
         }
         List<Runnable> installs = new ArrayList<>();
         List<Section> present = tables(stored, header != stored);
-        for (Section table : tables(VERSION, true)) {
+        for (Section table : tables(Records.VERSION, true)) {
             installs.add(present.contains(table) ? table.read(in) : table::clear);
         }
         return () -> {
@@ -496,13 +468,13 @@ public final class ReplicatedState {
 
     /** Frees the heap for a snapshot. The state is unusable until that is installed. */
     public void discard() {
-        tables(VERSION, true).forEach(Section::clear);
+        tables(Records.VERSION, true).forEach(Section::clear);
         parts.forEach(RecipeState::reindex);
     }
 
     private List<Section> tables(int ofVersion, boolean withOptional) {
         return parts.stream()
-                .filter(part -> versionOfPart(part.code()) <= ofVersion)
+                .filter(part -> Records.versionOfCode(part.code()) <= ofVersion)
                 .<Section>flatMap(part -> part.tables().stream())
                 .filter(table -> table.firstVersion() <= ofVersion)
                 .filter(table -> withOptional || !table.isOptional())

@@ -11,12 +11,12 @@ public interface Section {
     long bytes();
 
     /** The full name and the charge of each row that has both. */
-    interface Charges {
+    interface NamedCharges {
         void forEach(ObjLongConsumer<String> action);
     }
 
     /** Returns a view that later changes do not affect, so that any thread can read it. */
-    default Charges charges() {
+    default NamedCharges charges() {
         return action -> {};
     }
 

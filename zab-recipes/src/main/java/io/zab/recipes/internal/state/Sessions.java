@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.Tag;
@@ -24,56 +28,20 @@ import org.jspecify.annotations.Nullable;
  * Every successful renewal began before the suspicion was applied anywhere, so the lease runs out before the timer
  * fires, as long as clock rates differ by at most a factor of 1.25.
  */
-public final class Sessions extends RecipeState<Sessions.Command> {
-    /** In {@link Command.Suspect}: the sessions of all peers. */
-    public static final int ALL_PEERS = 0;
+public final class Sessions extends RecipeState<SessionCommand> {
 
-    private static final int FIRST_LABEL = 10_000;
-    private static final int LABELS = 16_384;
 
-    public sealed interface Command {
-        /** Opens a session for the proposer, unless it has one with this nonce. */
-        @Tag(1)
-        record Open(long nonce, long leaseNanos, boolean fastRelease) implements Command {}
 
-        @Tag(2)
-        record Suspect(int peer) implements Command {}
-
-        @Tag(3)
-        record Refute(long session, long suspicion) implements Command {}
-
-        @Tag(4)
-        record Close(long session) implements Command {}
-
-        /** Ends a peer's sessions that opted in to fast release and were opened at or before a zxid. */
-        @Tag(5)
-        record ReleaseGone(int peer, long openedThrough) implements Command {}
-
-        /** Ends a claim: releases a hold or cancels a wait. */
-        @Tag(6)
-        record Withdraw(ClaimId claim) implements Command {}
-    }
-
-    /** @param suspicion the zxid of the record that suspected it; 0 if it is not suspected */
-    public record Session(long id, int peer, long nonce, long leaseNanos, boolean fastRelease, long suspicion) {
-        public boolean isSuspected() {
-            return suspicion != 0;
-        }
-
-        Session withSuspicion(long zxid) {
-            return new Session(id, peer, nonce, leaseNanos, fastRelease, zxid);
-        }
-    }
 
     private final Table<Long, Session> sessions =
-            new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Table.ROW_BYTES);
+            new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Charges.ROW_BYTES);
     private final List<Table<?, ?>> tables = List.of(sessions);
 
     /** No set is empty. */
     private final Map<Integer, Set<Long>> byPeer = new TreeMap<>();
 
     Sessions(ReplicatedState state) {
-        super(state, 1, Codec.records(Command.class));
+        super(state, SessionCommand.class);
     }
 
     public @Nullable Session get(long id) {
@@ -97,14 +65,10 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         return ids == null ? List.of() : ids.stream().map(sessions::require).toList();
     }
 
-    /** Returns a node's id, or a number that stands for a client. Labels can repeat, so no rule may use them. */
-    public static PeerId label(int peer) {
-        return PeerId.of(Clients.isClient(peer) ? FIRST_LABEL + peer % LABELS : peer);
-    }
 
-    /** Returns the {@link #label} of the peer of a claim that exists. */
+    /** Returns the {@link Peers#label} of the peer of a claim that exists. */
     public PeerId peerOf(ClaimId claim) {
-        return label(sessions.require(claim.session()).peer());
+        return Peers.label(sessions.require(claim.session()).peer());
     }
 
     /** Returns whether the claim may be granted something: its session is open and not suspected. */
@@ -119,34 +83,34 @@ public final class Sessions extends RecipeState<Sessions.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Command.Withdraw withdraw) {
+    protected Object apply(SessionCommand command) {
+        if (command instanceof SessionCommand.Withdraw withdraw) {
             RecipeState<?> part = state.claimsOf(withdraw.claim().session()).get(withdraw.claim());
             if (part != null && belongsToProposer(withdraw.claim().session())) {
                 part.endClaim(withdraw.claim(), false);
             }
-        } else if (command instanceof Command.Open open) {
+        } else if (command instanceof SessionCommand.Open open) {
             return open(open);
-        } else if (command instanceof Command.Suspect suspect) {
-            matching(session -> suspect.peer() == ALL_PEERS || state.clients().nodeOf(session.peer()) == suspect.peer())
+        } else if (command instanceof SessionCommand.Suspect suspect) {
+            matching(session -> suspect.peer() == SessionCommand.ALL_PEERS || state.clients().nodeOf(session.peer()) == suspect.peer())
                     .forEach(this::suspect);
-        } else if (command instanceof Command.Refute refute && belongsToProposer(refute.session())) {
+        } else if (command instanceof SessionCommand.Refute refute && belongsToProposer(refute.session())) {
             refute(sessions.require(refute.session()), refute.suspicion());
-        } else if (command instanceof Command.Close close && belongsToProposer(close.session())) {
+        } else if (command instanceof SessionCommand.Close close && belongsToProposer(close.session())) {
             end(close.session());
-        } else if (command instanceof Command.ReleaseGone gone) {
+        } else if (command instanceof SessionCommand.ReleaseGone gone) {
             releasedBy(gone).forEach(session -> end(session.id()));
         }
         return true;
     }
 
     /** Returns the sessions that this command would end. */
-    public List<Session> releasedBy(Command.ReleaseGone gone) {
+    public List<Session> releasedBy(SessionCommand.ReleaseGone gone) {
         return matching(session ->
                 session.peer() == gone.peer() && session.fastRelease() && session.id() <= gone.openedThrough());
     }
 
-    private Object open(Command.Open open) {
+    private Object open(SessionCommand.Open open) {
         Refusal refusal = Checks.lease(open.leaseNanos());
         if (refusal != null) {
             return refusal;
@@ -155,7 +119,7 @@ public final class Sessions extends RecipeState<Sessions.Command> {
         if (older.stream().anyMatch(session -> session.nonce() == open.nonce())) {
             return true;
         }
-        if (Clients.isClient(state.proposer()) && older.size() >= Clients.SESSIONS_MAX) {
+        if (Peers.isClient(state.proposer()) && older.size() >= Clients.SESSIONS_MAX) {
             return Refusal.limit("this client has " + older.size() + " sessions. Wait until some have expired");
         }
         // The older sessions are not ended: code that still uses their holds gets the rest of the lease to stop.

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * rebuilt from them. A table also sums the memory that its rows are charged for.
  */
 public final class Table<K extends Comparable<K>, V> implements Section {
-    /** The charge for a row apart from its text and value. It includes the row's index entries. */
-    public static final int ROW_BYTES = 320;
 
     private final Codec<K> keys;
     private final Codec<V> values;
@@ -68,10 +66,6 @@ public final class Table<K extends Comparable<K>, V> implements Section {
         return firstVersion;
     }
 
-    /** Returns the charge for a row that holds this text. */
-    public static long charge(String text) {
-        return ROW_BYTES + 2L * text.length();
-    }
 
     public @Nullable V get(K key) {
         return rows.get(key);
@@ -121,7 +115,7 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     }
 
     @Override
-    public Charges charges() {
+    public NamedCharges charges() {
         PersistentMap<K, V> view = rows;
         return action -> {
             if (name != null) {

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.Tick;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
@@ -14,21 +16,13 @@ import java.util.TreeSet;
  * and the first tick at or past the deadline fires it. Cluster time never outruns the fastest node clock, so no timer
  * fires early.
  */
-public final class Timers extends RecipeState<Timers.Tick> {
+public final class Timers extends RecipeState<Tick> {
     private static final long UNSET = -1;
     /** Keeps {@code time + delay} from overflowing. */
     private static final long TIME_MAX = Long.MAX_VALUE / 2;
     /** The {@code seen} of a tick whose time is behind its leader's clock. No timer is created at this zxid. */
     private static final long HELD_BACK = 0;
 
-    /**
-     * Advances cluster time.
-     *
-     * @param epoch the epoch of the leader that read its clock; the tick counts only if it is committed in that epoch
-     * @param time the cluster time
-     * @param seen the zxid that the leader had applied before it read its clock
-     */
-    public record Tick(long epoch, long time, long seen) {}
 
     private record Key(int part, long id) implements Comparable<Key> {
         @Override
@@ -45,7 +39,7 @@ public final class Timers extends RecipeState<Timers.Tick> {
     }
 
     private final Table<Key, Timer> timers =
-            new Table<>(Codec.records(Key.class), Codec.records(Timer.class), (key, timer) -> Table.ROW_BYTES / 2);
+            new Table<>(Codec.records(Key.class), Codec.records(Timer.class), (key, timer) -> Charges.ROW_BYTES / 2);
     /** One row at most: the zxid of the last tick, and its time. */
     private final Table<Long, Long> clock = new Table<>(Codec.longs(), Codec.longs(), (zxid, time) -> 0);
 
@@ -58,7 +52,7 @@ public final class Timers extends RecipeState<Timers.Tick> {
     private boolean heldBack;
 
     Timers(ReplicatedState state) {
-        super(state, 0, Codec.records(Tick.class));
+        super(state, Tick.class);
     }
 
     /** Starts a timer, or replaces the one with this id. */

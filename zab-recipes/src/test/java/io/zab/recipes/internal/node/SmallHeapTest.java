@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.Heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,8 +168,8 @@ class SmallHeapTest {
     void reportOfAnEarlierReleaseThatDoesNotHoldTheStateEnds(boolean returns) {
         startAll(1000);
         fillTo(440, 10_000);
-        var report = new Budget.Command.ReportHeap(new Budget.Heap(400 * KIB, 0));
-        cluster.await(cluster.zab(3).client().submit(null, state().budget(), report, done -> done));
+        var report = new BudgetCommand.ReportHeap(new Heap(400 * KIB, 0));
+        cluster.await(cluster.zab(3).client().submit(null, report, done -> done));
         assertThat(accepts(10)).isFalse();
 
         restart(3, 400);

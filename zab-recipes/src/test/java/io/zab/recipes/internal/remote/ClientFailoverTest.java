@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,10 +158,10 @@ class ClientFailoverTest {
         Clients clients = cluster.zab(2).client().state().clients();
         client.wire.reset();
         cluster.await(counter.get());
-        byte[] add = client.zab.counterState().encode(new CounterState.Command.Add("counter", 1));
+        byte[] add = Records.encode(new CounterCommand.Add("counter", 1));
         cluster.node(2)
                 .propose(
-                        clients.encode(new Clients.Command.Forward(client.host.id(), 1, 99, 0, add)),
+                        Records.encode(new ClientCommand.Forward(client.host.id(), 1, 99, 0, add)),
                         MountHost.Lane.DIRECT,
                         TWO_LEASES,
                         (result, failure) -> {});
@@ -183,7 +186,7 @@ class ClientFailoverTest {
     void silentClientLosesItsHoldAndLaterItsIdAndItsCommandIsNotRepeated() {
         client.wire.down().held = true;
         var sent = client.host.proposeWithoutDeadline(
-                client.zab.counterState().encode(new CounterState.Command.Add("counter", 1)), MountHost.Lane.DIRECT);
+                Records.encode(new CounterCommand.Add("counter", 1)), MountHost.Lane.DIRECT);
         cluster.run();
         client.paused = true;
         cluster.await(cluster.zab(1).lock("lock").acquire());

@@ -1,5 +1,26 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.UpgradeCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.BarrierCommand;
+import io.zab.recipes.internal.format.command.Tick;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LatchCommand;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
@@ -57,31 +78,31 @@ import org.junit.jupiter.api.Test;
 class ArbitraryCommandsTest {
     /** The command types, by the code of their part. */
     private static final SortedMap<Integer, Class<?>> COMMANDS = new TreeMap<>(Map.ofEntries(
-            Map.entry(0, Timers.Tick.class),
-            Map.entry(72, Budget.Command.class),
-            Map.entry(1, Sessions.Command.class),
-            Map.entry(2, LockState.Acquire.class),
+            Map.entry(0, Tick.class),
+            Map.entry(72, BudgetCommand.class),
+            Map.entry(1, SessionCommand.class),
+            Map.entry(2, Acquire.class),
             Map.entry(3, QueueCommand.class),
             Map.entry(4, ConfigCommand.class),
             Map.entry(5, WorkCommand.class),
-            Map.entry(6, CounterState.Command.class),
-            Map.entry(7, LatchState.Command.class),
-            Map.entry(8, BarrierState.Command.class),
+            Map.entry(6, CounterCommand.class),
+            Map.entry(7, LatchCommand.class),
+            Map.entry(8, BarrierCommand.class),
             Map.entry(16, JobCommand.class),
-            Map.entry(32, Upgrade.Command.class),
+            Map.entry(32, UpgradeCommand.class),
             Map.entry(35, AttemptCommand.class),
-            Map.entry(51, TimedOffers.Command.class),
-            Map.entry(52, Applications.Announce.class),
-            Map.entry(64, Upgrade.Command.class),
-            Map.entry(67, DeliveryLimits.Command.class),
-            Map.entry(68, NameOrigins.Announce.class),
-            Map.entry(48, UnlaunchedRuns.Command.class),
-            Map.entry(90, Instances.Command.class),
-            Map.entry(91, MessageHistory.Fail.class),
-            Map.entry(92, Deletions.Delete.class),
-            Map.entry(18, LockExtension.Command.class),
+            Map.entry(51, TimedOfferCommand.class),
+            Map.entry(52, Announce.class),
+            Map.entry(64, UpgradeCommand.class),
+            Map.entry(67, DeliveryCommand.class),
+            Map.entry(68, AnnounceOrigin.class),
+            Map.entry(48, UnlaunchedRunCommand.class),
+            Map.entry(90, InstanceCommand.class),
+            Map.entry(91, FailWithFrames.class),
+            Map.entry(92, DeleteBatch.class),
+            Map.entry(18, LockCommand.class),
             Map.entry(19, OwnBoundsCommand.class),
-            Map.entry(21, WorkExtension.Command.class)));
+            Map.entry(21, NamedWorkerCommand.class)));
 
     /** Jobs need several steps before a command has an effect, so they are drawn more often. */
     private static final Integer[] CODES =
@@ -99,12 +120,12 @@ class ArbitraryCommandsTest {
         Set<Class<?>> accepted = new HashSet<>();
         List<Class<?>> rare = List.of(
                 JobCommand.Finish.class,
-                Applications.Announce.class,
+                Announce.class,
                 AttemptCommand.ConsumerTake.class,
-                TimedOffers.Command.Release.class,
-                LockExtension.Command.Revoke.class,
+                TimedOfferCommand.Release.class,
+                LockCommand.Revoke.class,
                 OwnBoundsCommand.KeyedOffer.class,
-                WorkExtension.Command.JoinAs.class);
+                NamedWorkerCommand.JoinAs.class);
         for (int seed = 0; seed < (accepted.containsAll(rare) ? 10 : 50); seed++) {
             random = new Random(seed);
             counter = 0;
@@ -158,9 +179,9 @@ class ArbitraryCommandsTest {
         return Arrays.copyOfRange(snapshot, Integer.BYTES + Long.BYTES, snapshot.length);
     }
 
-    @SuppressWarnings("unchecked")
     private byte[] record(Object command) {
-        byte[] record = ((RecipeState<Object>) live.part(code)).encode(command);
+        byte[] record = Records.encode((Command) command);
+record[0] = (byte) code; // The upgrades share a type.
         return switch (random.nextInt(30)) {
             case 0 -> Arrays.copyOf(record, random.nextInt(record.length + 2));
             case 1 -> {
@@ -212,8 +233,8 @@ class ArbitraryCommandsTest {
     }
 
     private long arbitraryLong(String name) {
-        List<Sessions.Session> own = live.sessions().matching(session -> session.peer() == peer);
-        Sessions.Session session = own.isEmpty() ? null : own.get(own.size() - 1);
+        List<Session> own = live.sessions().matching(session -> session.peer() == peer);
+        Session session = own.isEmpty() ? null : own.get(own.size() - 1);
         List<Long> known = new ArrayList<>(List.of(0L));
         ((QueueState) live.part(3))
                 .messages()

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.command.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,7 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.state.Budget.Command;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.work.WorkOptions;
 import java.io.ByteArrayInputStream;
@@ -31,8 +32,8 @@ class BudgetTest {
     private final ReplicatedState state = zab.client().state();
     private int keys;
 
-    private void set(Command command) {
-        cluster.await(zab.client().submit(null, state.budget(), command, result -> result));
+    private void set(BudgetCommand command) {
+        cluster.await(zab.client().submit(null, command, result -> result));
     }
 
     private boolean fits(CompletableFuture<?> write) {
@@ -58,24 +59,24 @@ class BudgetTest {
 
     @Test
     void loweredBudgetRemovesNothingAndLetsSmallNamespacesWrite() {
-        set(new Command.SetBudget(2 * MIB));
+        set(new BudgetCommand.SetBudget(2 * MIB));
         fill("mail:");
         long used = cluster.usedBytes();
         assertThat(used).isBetween(2L * MIB - 500, 2L * MIB);
 
-        set(new Command.SetBudget(MIB));
+        set(new BudgetCommand.SetBudget(MIB));
         assertThat(cluster.usedBytes()).isEqualTo(used);
         assertThat(cluster.await(store.delete("mail:0"))).isTrue();
         assertThat(fits(store.put("mail:more", new byte[1]))).isFalse();
         assertThat(fits(store.put("billing:limit", new byte[1]))).isTrue();
 
-        set(new Command.SetBudget(Budget.UNSET));
+        set(new BudgetCommand.SetBudget(Budget.UNSET));
         assertThat(fits(store.put("mail:more", new byte[1]))).isTrue();
     }
 
     @Test
     void smallNamespacesShareABoundedMargin() {
-        set(new Command.SetBudget(MIB));
+        set(new BudgetCommand.SetBudget(MIB));
         List.of("mail:", "second:", "third:").forEach(this::fill);
         assertThat(fits(zab.queue("billing:invoices", Codec.strings(), QueueOptions.defaults())
                         .offer("1")))
@@ -89,7 +90,7 @@ class BudgetTest {
 
     @Test
     void quotaLimitsEveryKindOfDataButNoLock() throws IOException {
-        set(new Command.SetQuota("mail", 100_000));
+        set(new BudgetCommand.SetQuota("mail", 100_000));
         fill("mail:");
         cluster.node(2).catchUpBySnapshot();
         Engine restored = cluster.zab(2);
@@ -172,7 +173,7 @@ class BudgetTest {
     @Test
     void keysOfLocksAndRegistrationsUseABoundedReserve() {
         startWithHeap(2, 8 * MIB);
-        set(new Command.SetBudget(0));
+        set(new BudgetCommand.SetBudget(0));
 
         assertThat(List.of(".locks/mail:a", "shedlock/locks/a", "mail:shedlock/locks/a", "mail:shedlock/clock"))
                 .allMatch(key -> fits(store.put(key, new byte[50])));

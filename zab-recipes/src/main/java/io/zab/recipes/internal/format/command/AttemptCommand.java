@@ -3,7 +3,9 @@ package io.zab.recipes.internal.format.command;
 import io.zab.Tag;
 
 /** The commands of mount version 3 that distinguish a failed attempt from a crash. */
-public sealed interface AttemptCommand {
+public sealed interface AttemptCommand extends Command {
+    String CRASHED = "Its consumer crashed or was cut off";
+
     /** A take by a consumer. A consumer extends its leases, so one that expires counts as a crash. */
     @Tag(1)
     record ConsumerTake(QueueCommand.Take take) implements AttemptCommand {}

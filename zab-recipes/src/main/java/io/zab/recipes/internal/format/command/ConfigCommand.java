@@ -1,11 +1,15 @@
 package io.zab.recipes.internal.format.command;
 
+import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Checks;
+import org.jspecify.annotations.Nullable;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
 import java.util.List;
 
 /** The commands of the configuration store. */
-public sealed interface ConfigCommand {
+public sealed interface ConfigCommand extends Command {
     /** One condition or write of a transaction. */
     sealed interface Operation {
         /** @param revision 0 requires that the key is absent */
@@ -40,4 +44,24 @@ public sealed interface ConfigCommand {
     /** Writes an ephemeral key and marks the version with the registration. Its result is the new revision. */
     @Tag(4)
     record Register(long session, long registration, String key, byte[] value) implements ConfigCommand {}
+
+    /** Checks what does not depend on the state. */
+    static @Nullable Refusal check(List<Operation> operations) {
+        if (operations.size() > Limits.TXN_OPERATIONS) {
+            return Refusal.limit("the transaction has " + operations.size() + " operations, and the limit is "
+                    + Limits.TXN_OPERATIONS + ". Split it");
+        }
+        Refusal refusal = null;
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Put put) {
+                refusal = Checks.first(refusal, Checks.name("key", put.key()), Checks.value(put.value()));
+            } else if (operation instanceof Operation.Delete delete) {
+                refusal = Checks.first(refusal, Checks.name("key", delete.key()));
+            } else if (operation instanceof Operation.IfRevision condition) {
+                refusal = Checks.first(refusal, Checks.name("key", condition.key()));
+            }
+        }
+        return refusal;
+    }
+
 }

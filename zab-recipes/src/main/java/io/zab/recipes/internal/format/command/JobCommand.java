@@ -8,7 +8,7 @@ import io.zab.recipes.job.JobStatus;
  * The commands of jobs. Times are Unix milliseconds. A command with a revision has an effect only if the job still has
  * that revision.
  */
-public sealed interface JobCommand {
+public sealed interface JobCommand extends Command {
     /** Why a run starts. The constants' names are stored in the log. */
     enum Cause {
         SCHEDULE,

@@ -1,9 +1,12 @@
 package io.zab.recipes.internal.format.command;
 
+import io.zab.recipes.internal.format.Checks;
+import org.jspecify.annotations.Nullable;
+import io.zab.recipes.internal.format.Refusal;
 import io.zab.Tag;
 
 /** The commands that mount version 2 adds to the queues. An offer or take may name any bounds, which apply to it. */
-public sealed interface OwnBoundsCommand {
+public sealed interface OwnBoundsCommand extends Command {
     @Tag(1)
     record Offer(QueueCommand.Offer offer) implements OwnBoundsCommand {}
 
@@ -16,4 +19,9 @@ public sealed interface OwnBoundsCommand {
 
     @Tag(4)
     record Cancel(String queue, long id) implements OwnBoundsCommand {}
+
+    static @Nullable Refusal checkKey(String key, long retentionNanos) {
+        return Checks.first(Checks.name("key", key), Checks.delay("key retention", retentionNanos));
+    }
+
 }

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * derived codec, which needs reflection and several copies of the value.
  */
 public final class PlainPut {
+static final byte CODE = 4;
+
     /** The part's code, the tag of a commit, its session, the number of operations and the tag of a put. */
-    private static final byte[] HEADER = {ConfigState.CODE, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 3};
+    private static final byte[] HEADER = {CODE, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 3};
 
     private static final int KEY_AT = HEADER.length + Integer.BYTES;
     /** Includes the length of the value and the last byte, which is 0 unless the key is ephemeral. */
@@ -35,7 +37,7 @@ public final class PlainPut {
     }
 
     /** Returns null for any other record, including a malformed one. */
-    public static @Nullable ConfigCommand decode(byte[] record) {
+    static @Nullable ConfigCommand decode(byte[] record) {
         int content = record.length - FIXED_BYTES;
         int last = record.length - 1;
         if (content < 0 || record[last] != 0 || !Arrays.equals(record, 0, HEADER.length, HEADER, 0, HEADER.length)) {

@@ -5,7 +5,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.queue.QueueOptions;
 
 /** The commands of the queues. */
-public sealed interface QueueCommand {
+public sealed interface QueueCommand extends Command {
     /** The replicated form of {@link QueueOptions}. */
     record Bounds(int maxMessages, long maxBytes, int maxAttempts) {
         /** In a client's command: the bounds that the queue was created with, or else {@link #DEFAULTS}. */

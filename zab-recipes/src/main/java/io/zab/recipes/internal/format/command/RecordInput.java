@@ -7,7 +7,7 @@ public final class RecordInput extends InputStream {
     private final byte[] bytes;
     private int position;
 
-    public RecordInput(byte[] bytes, int position) {
+    RecordInput(byte[] bytes, int position) {
         this.bytes = bytes;
         this.position = position;
     }

@@ -6,7 +6,9 @@ import io.zab.recipes.work.WorkOptions;
 import java.util.List;
 
 /** The commands of the work groups. */
-public sealed interface WorkCommand {
+public sealed interface WorkCommand extends Command {
+    int WEIGHT_MAX = 1_000_000;
+
     /** The replicated part of {@link WorkOptions}. */
     record Settings(int leaderReserve, long restNanos) {}
 

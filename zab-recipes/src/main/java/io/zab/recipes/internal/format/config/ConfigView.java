@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.format.config;
 
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.View;
+import java.util.TreeMap;
+import java.util.Map;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.config.Change;
@@ -18,7 +22,7 @@ import java.util.Optional;
  * @param trimmedThrough the change log lacks changes at or before this revision
  */
 public record ConfigView(
-        PersistentMap<String, KeyHistory> keys, ChangeLog.View log, long revision, long trimmedThrough) {
+        PersistentMap<String, KeyHistory> keys, Revisions log, long revision, long trimmedThrough) {
     /** A restore that relies on the clock skips at least this many epochs. */
     private static final long RESTORE_EPOCHS_MIN = 1_000;
 
@@ -106,4 +110,26 @@ public record ConfigView(
         }
         return Collections.unmodifiableList(entries);
     }
+
+    /** Returns a store that has only the answer's versions and changes. */
+    public static ConfigView excerpt(Answer answer) {
+        PersistentMap<String, KeyHistory> keys = PersistentMap.empty();
+        for (int i = answer.parts().size() - 1; i >= 0; i--) {
+            if (answer.parts().get(i) instanceof View.KeyVersion next) {
+                keys = keys.put(next.key(), KeyHistory.after(keys.get(next.key()), next.version()));
+            }
+        }
+        Map<Long, List<KeyChange>> revisions = new TreeMap<>();
+        answer.all(View.KeyChanged.class)
+                .forEach(change -> revisions
+                        .computeIfAbsent(change.after().revision(), any -> new ArrayList<>())
+                        .add(new KeyChange(change.key(), change.before(), change.after())));
+        List<Revision> log = new ArrayList<>();
+        revisions.forEach((zxid, changes) -> log.add(Revision.of(zxid, changes, 0)));
+        long revision = answer.first(View.WatchPosition.class)
+                .map(View.WatchPosition::revision)
+                .orElse(0L);
+        return new ConfigView(keys, Revisions.of(log), revision, 0);
+    }
+
 }

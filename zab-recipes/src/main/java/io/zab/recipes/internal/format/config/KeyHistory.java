@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.format.config;
 
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Table;
@@ -80,6 +81,6 @@ public final class KeyHistory {
     }
 
     public long charge(String key) {
-        return Table.charge(key) + versionBytes;
+        return Charges.ofRow(key) + versionBytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.format.config;
 
+import io.zab.recipes.internal.format.Peers;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.recipes.config.Entry;
@@ -59,7 +60,7 @@ public final class StoredEntry implements Entry {
 
     @Override
     public PeerId author() {
-        return Sessions.label(version.author());
+        return Peers.label(version.author());
     }
 
     @Override

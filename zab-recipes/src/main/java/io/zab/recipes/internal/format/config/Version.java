@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.format.config;
 
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.state.Table;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public record Version(
     }
 
     public long charge() {
-        return Table.ROW_BYTES / 4 + (long) value.length;
+        return Charges.ROW_BYTES / 4 + (long) value.length;
     }
 
     public Optional<Entry> toEntry(String key) {

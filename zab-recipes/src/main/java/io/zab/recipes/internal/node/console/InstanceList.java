@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeClient;
@@ -20,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Lists the processes that have described themselves or have a session, with what each holds. */
 final class InstanceList {
     private static final int LISTED_MAX = 20;
-    private static final Instances.Describe UNKNOWN = new Instances.Describe(0, "", "", "", "", List.of());
+    private static final InstanceCommand.Describe UNKNOWN = new InstanceCommand.Describe(0, "", "", "", "", List.of());
 
     private static final class Member {
-        Instances.Describe description = UNKNOWN;
+        InstanceCommand.Describe description = UNKNOWN;
         String application = "";
         long since;
         boolean suspected;
@@ -44,7 +47,7 @@ final class InstanceList {
         Row row(long peer) {
             String searched = String.join(
                     "\n",
-                    Sessions.label((int) peer).toString(),
+                    Peers.label((int) peer).toString(),
                     application,
                     description.namespace(),
                     description.host(),
@@ -55,7 +58,7 @@ final class InstanceList {
                     searched,
                     () -> Row.object(
                             "node",
-                            (long) Sessions.label((int) peer).value(),
+                            (long) Peers.label((int) peer).value(),
                             "application",
                             orNull(application),
                             "namespace",
@@ -67,9 +70,9 @@ final class InstanceList {
                             "since",
                             Row.time(since),
                             "client",
-                            Clients.isClient((int) peer),
+                            Peers.isClient((int) peer),
                             "server",
-                            Clients.isClient((int) peer) && server != 0 ? server : null,
+                            Peers.isClient((int) peer) && server != 0 ? server : null,
                             "state",
                             suspected ? "suspected" : "connected",
                             "held",
@@ -117,7 +120,7 @@ final class InstanceList {
     }
 
     private void addMembers(ReplicatedState state) {
-        for (Sessions.Session session : state.sessions().matching(any -> true)) {
+        for (Session session : state.sessions().matching(any -> true)) {
             Member member = byPeer.computeIfAbsent((long) session.peer(), peer -> new Member());
             member.application = state.applications().of(session.id()).name();
             member.suspected = session.isSuspected();
@@ -143,8 +146,8 @@ final class InstanceList {
 
     /** The caller holds the monitor. */
     static @Nullable String hostOf(ReplicatedState state, long session) {
-        Sessions.Session found = state.sessions().get(session);
-        Instances.Describe description =
+        Session found = state.sessions().get(session);
+        InstanceCommand.Describe description =
                 found == null ? null : state.instances().of(found.peer());
         return description == null ? null : orNull(description.host());
     }
@@ -153,14 +156,14 @@ final class InstanceList {
     static List<Map<String, @Nullable Object>> rejections(RecipeClient client, Entry entry, boolean showsValues) {
         List<Map<String, @Nullable Object>> found = new ArrayList<>();
         for (var row : client.callLocked(client.state().instances()::byPeer)) {
-            Instances.Describe instance = row.value().description();
-            for (Instances.Rejection rejection : instance.rejections()) {
+            InstanceCommand.Describe instance = row.value().description();
+            for (InstanceCommand.Rejection rejection : instance.rejections()) {
                 if (rejection.revision() == entry.revision()
                         && rejection.key().equals(entry.key())
                         && found.size() < LISTED_MAX) {
                     found.add(Row.object(
                             "node",
-                            (long) Sessions.label(row.key().intValue()).value(),
+                            (long) Peers.label(row.key().intValue()).value(),
                             "application",
                             orNull(instance.application()),
                             "host",

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import static io.zab.recipes.internal.node.console.Audit.cause;
 
 import io.zab.Codec;
@@ -84,13 +85,13 @@ public final class Operations {
                 quota || name.isEmpty(),
                 RefusedException.INVALID,
                 "The budget takes no name. To limit a namespace, set a quota");
-        Budget.Command command = quota
-                ? new Budget.Command.SetQuota(name.replaceFirst(":$", ""), Budgets.parse(size, "none"))
-                : new Budget.Command.SetBudget(Budgets.parse(size, "default"));
+        BudgetCommand command = quota
+                ? new BudgetCommand.SetQuota(name.replaceFirst(":$", ""), Budgets.parse(size, "none"))
+                : new BudgetCommand.SetBudget(Budgets.parse(size, "default"));
         return logged(
                 quota ? "set quota " + size + " of namespace" : "set budget",
                 quota ? name : size,
-                engine.client().submit(null, engine.client().state().budget(), command, done -> true));
+                engine.client().submit(null, command, done -> true));
     }
 
     private static long required(long seen, String what) {

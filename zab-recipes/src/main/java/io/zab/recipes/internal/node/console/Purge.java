@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.OutcomeUnknownException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
@@ -23,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name a full name, or if {@code isPrefix}, the start of the names
  */
-public record Purge(Inventory.Category category, String name, boolean isPrefix) {
-    static final List<Inventory.Category> CATEGORIES = List.of(
-            Inventory.Category.MESSAGES,
-            Inventory.Category.OFFER_KEYS,
-            Inventory.Category.SETTINGS,
-            Inventory.Category.COUNTERS,
-            Inventory.Category.LATCHES,
-            Inventory.Category.WORK_ITEMS);
+public record Purge(Category category, String name, boolean isPrefix) {
+    static final List<Category> CATEGORIES = List.of(
+            Category.MESSAGES,
+            Category.OFFER_KEYS,
+            Category.SETTINGS,
+            Category.COUNTERS,
+            Category.LATCHES,
+            Category.WORK_ITEMS);
 
     private static final int EXAMPLES_MAX = 5;
     private static final int RECORD_BYTES_MAX = 256 << 10;
@@ -41,14 +44,14 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
 
     /** Checks a request's parameters. Absent text is empty. */
     public static Purge of(String kind, String name, String prefix) {
-        Inventory.Category category = CATEGORIES.stream()
+        Category category = CATEGORIES.stream()
                 .filter(each -> each.label().equals(kind))
                 .findFirst()
                 .orElseThrow(() -> new RefusedException(
                         RefusedException.INVALID,
                         "The kind is " + Checks.quote(kind) + ". Use one of "
                                 + CATEGORIES.stream()
-                                        .map(Inventory.Category::label)
+                                        .map(Category::label)
                                         .toList()));
         if (name.isEmpty() == prefix.isEmpty()) {
             throw new RefusedException(
@@ -108,10 +111,10 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
     private static final class Run {
         final CompletableFuture<Long> result = new CompletableFuture<>();
         private final RecipeClient client;
-        private final Inventory.Category category;
+        private final Category category;
         private final Iterator<Inventory.Item> items;
 
-        Run(RecipeClient client, Inventory.Category category, Iterator<Inventory.Item> items) {
+        Run(RecipeClient client, Category category, Iterator<Inventory.Item> items) {
             this.client = client;
             this.category = category;
             this.items = items;
@@ -122,7 +125,7 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
                 result.complete(deleted);
                 return;
             }
-            byte[] record = client.state().deletions().encode(new Deletions.Delete(category, nextBatch()));
+            byte[] record = Records.encode(new DeleteBatch(category, nextBatch()));
             var unused = client.operation(
                             completion -> client.proposeWithPriority(record, completion), Long.class::cast)
                     .thenAcceptAsync(count -> proceed(deleted + count), client.host()::dispatch)
@@ -140,8 +143,8 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
                     + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
         }
 
-        private List<Deletions.Target> nextBatch() {
-            List<Deletions.Target> batch = new ArrayList<>();
+        private List<DeleteBatch.Target> nextBatch() {
+            List<DeleteBatch.Target> batch = new ArrayList<>();
             long free = Math.min(
                             RECORD_BYTES_MAX,
                             client.settings().payloadBytesMax().getAsInt())
@@ -149,10 +152,10 @@ public record Purge(Inventory.Category category, String name, boolean isPrefix) 
             long freed = 0;
             do {
                 Inventory.Item item = items.next();
-                batch.add(new Deletions.Target(item.name(), item.id()));
+                batch.add(new DeleteBatch.Target(item.name(), item.id()));
                 free -= OVERHEAD_BYTES + item.name().getBytes(StandardCharsets.UTF_8).length;
                 freed += item.bytes();
-            } while (batch.size() < Deletions.TARGETS_MAX
+            } while (batch.size() < DeleteBatch.TARGETS_MAX
                     && free >= OVERHEAD_BYTES + Limits.NAME_BYTES
                     && freed < FREED_BYTES_MAX
                     && items.hasNext());

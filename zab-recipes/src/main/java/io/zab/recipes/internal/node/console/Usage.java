@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.state.Inventory;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param name the name, or if {@code isPrefix}, the longest prefix of the group's names
  */
-public record Usage(Inventory.Category category, String name, boolean isPrefix, long entries, long bytes) {
+public record Usage(Category category, String name, boolean isPrefix, long entries, long bytes) {
     private static final int NAMES_MAX = 200;
     private static final int GROUPS_MAX = 2_000;
 
@@ -23,7 +24,7 @@ public record Usage(Inventory.Category category, String name, boolean isPrefix, 
     public static List<Usage> under(RecipeClient client, String prefix) {
         List<Usage> all = new ArrayList<>();
         int from = prefix.length();
-        for (Inventory.Category category : Inventory.Category.values()) {
+        for (Category category : Category.values()) {
             // Generated names are too many to read, so the grouping gets coarser until the list is short.
             Collection<Usage> groups = sum(client, category, prefix, NAMES_MAX, String::length);
             if (groups.size() > NAMES_MAX) {
@@ -44,7 +45,7 @@ public record Usage(Inventory.Category category, String name, boolean isPrefix, 
 
     /** Groups names by their start. It stops as soon as there are more than {@code max} groups. */
     private static Collection<Usage> sum(
-            RecipeClient client, Inventory.Category category, String prefix, int max, ToIntFunction<String> length) {
+            RecipeClient client, Category category, String prefix, int max, ToIntFunction<String> length) {
         Map<String, Usage> groups = new TreeMap<>();
         items(client, category)
                 .filter(item -> item.name().startsWith(prefix))
@@ -56,7 +57,7 @@ public record Usage(Inventory.Category category, String name, boolean isPrefix, 
         return groups.values();
     }
 
-    static Stream<Inventory.Item> items(RecipeClient client, Inventory.Category category) {
+    static Stream<Inventory.Item> items(RecipeClient client, Category category) {
         return client.callLocked(
                 () -> client.state().deletions().inventory(category).items().get());
     }

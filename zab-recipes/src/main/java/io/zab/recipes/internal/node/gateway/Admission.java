@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.internal.format.Frame;
@@ -24,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A command weighs 1, and 1 more for each of these. */
-    private static final int UNIT_BYTES = 4 << 10;
 
     private static final int WEIGHT_MAX = 2048;
     private static final int WEIGHT_PER_TOKEN_MAX = WEIGHT_MAX / 2;
@@ -36,7 +37,7 @@ public final class Admission {
     record Proposal(byte[] record, MountHost.Lane lane, RecipeHost.Completion completion) {
         /** Bulk writes must not shut out claims and releases, so small ones are free. */
         int charge() {
-            return lane != MountHost.Lane.DIRECT && record.length <= UNIT_BYTES / 4 ? 0 : record.length;
+            return lane != MountHost.Lane.DIRECT && record.length <= Frames.UNIT_BYTES / 4 ? 0 : record.length;
         }
     }
 
@@ -60,9 +61,6 @@ public final class Admission {
         this.queuedMemory = new SharedMemory(node.host().heapBytes() / 8);
     }
 
-    public static int weightOf(byte[] record) {
-        return 1 + record.length / UNIT_BYTES;
-    }
 
     /** Returns null if the token has all the connections that it may have. */
     @Nullable
@@ -89,7 +87,7 @@ public final class Admission {
         /** Returns a window with which all of the token's connections together fill half of its memory. */
         int windowBytes() {
             long even = queuedMemory.limitPerToken() / 2 / share.connections;
-            return (int) Math.max(UNIT_BYTES, Math.min(Frame.COMMAND_WINDOW_BYTES, even));
+            return (int) Math.max(Frames.UNIT_BYTES, Math.min(Frame.COMMAND_WINDOW_BYTES, even));
         }
 
         void add(Proposal proposal) {
@@ -140,7 +138,7 @@ public final class Admission {
     }
 
     private void propose(Share share, Proposal proposal) {
-        int taken = weightOf(proposal.record());
+        int taken = Frames.weightOf(proposal.record());
         boolean demoted = proposal.lane() == MountHost.Lane.CONTROL && (taken > 1 || controlInFlight >= CONTROL_MAX);
         MountHost.Lane lane = demoted ? MountHost.Lane.PRIORITY : proposal.lane();
         int control = lane == MountHost.Lane.CONTROL ? 1 : 0;
@@ -159,9 +157,9 @@ public final class Admission {
     // ---- Attaches, detaches and refutations
 
     /** Proposes a command ahead of the others, unless it is in flight. It replaces a waiting one of the same sender. */
-    void urgently(Object sender, Clients.Command command, RecipeHost.Completion completion) {
+    void urgently(Object sender, ClientCommand command, RecipeHost.Completion completion) {
         if (!urgentInFlight.contains(command)) {
-            urgent.put(sender, new Proposal(node.state().clients().encode(command), MountHost.Lane.URGENT, completion));
+            urgent.put(sender, new Proposal(Records.encode(command), MountHost.Lane.URGENT, completion));
             pumpUrgent();
         }
     }

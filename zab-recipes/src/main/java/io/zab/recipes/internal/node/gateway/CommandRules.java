@@ -1,5 +1,19 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.LatchCommand;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
+import io.zab.recipes.internal.format.command.BarrierCommand;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
 import static io.zab.MountHost.Lane.CONTROL;
 import static io.zab.MountHost.Lane.DIRECT;
 import static io.zab.MountHost.Lane.PRIORITY;
@@ -50,35 +64,35 @@ public final class CommandRules {
     private static final Map<Class<?>, Rule> RULES = new LinkedHashMap<>();
 
     static {
-        checked(Sessions.Command.Open.class, CONTROL, (open, rights) -> checkLease(open.leaseNanos()));
-        checked(Instances.Describe.class, PRIORITY, CommandRules::checkDescription);
-        owned(Sessions.Command.Close.class, CONTROL);
-        owned(Sessions.Command.Withdraw.class, CONTROL);
+        checked(SessionCommand.Open.class, CONTROL, (open, rights) -> Frames.checkLease(open.leaseNanos()));
+        checked(InstanceCommand.Describe.class, PRIORITY, CommandRules::checkDescription);
+        owned(SessionCommand.Close.class, CONTROL);
+        owned(SessionCommand.Withdraw.class, CONTROL);
         checked(
-                NameOrigins.Announce.class,
+                AnnounceOrigin.class,
                 CONTROL,
                 (each, rights) -> rights.checkApplication(each.announce().application()));
 
-        named(LockState.Acquire.class, PRIORITY, LockState.Acquire::name);
-        named(LockExtension.Command.Campaign.class, PRIORITY, each -> each.name());
-        named(LockExtension.Command.Revoke.class, PRIORITY, each -> each.name());
-        named(BarrierState.Command.Arrive.class, PRIORITY, each -> each.name());
-        owned(BarrierState.Command.Leave.class, CONTROL);
-        named(CounterState.Command.Add.class, DIRECT, each -> each.name());
-        named(CounterState.Command.CompareAndSet.class, DIRECT, each -> each.name());
-        named(LatchState.Command.CountDown.class, DIRECT, each -> each.name());
-        named(LatchState.Command.Delete.class, DIRECT, each -> each.name());
+        named(Acquire.class, PRIORITY, Acquire::name);
+        named(LockCommand.Campaign.class, PRIORITY, each -> each.name());
+        named(LockCommand.Revoke.class, PRIORITY, each -> each.name());
+        named(BarrierCommand.Arrive.class, PRIORITY, each -> each.name());
+        owned(BarrierCommand.Leave.class, CONTROL);
+        named(CounterCommand.Add.class, DIRECT, each -> each.name());
+        named(CounterCommand.CompareAndSet.class, DIRECT, each -> each.name());
+        named(LatchCommand.CountDown.class, DIRECT, each -> each.name());
+        named(LatchCommand.Delete.class, DIRECT, each -> each.name());
 
         named(OwnBoundsCommand.Offer.class, DIRECT, each -> each.offer().queue());
         named(OwnBoundsCommand.KeyedOffer.class, DIRECT, each -> each.offer().queue());
-        named(TimedOffers.Command.Offer.class, DIRECT, each -> each.offer().queue());
+        named(TimedOfferCommand.Offer.class, DIRECT, each -> each.offer().queue());
         named(
-                TimedOffers.Command.KeyedOffer.class,
+                TimedOfferCommand.KeyedOffer.class,
                 DIRECT,
                 each -> each.offer().offer().queue());
         named(OwnBoundsCommand.Take.class, PRIORITY, each -> each.take().queue());
         named(AttemptCommand.ConsumerTake.class, PRIORITY, each -> each.take().queue());
-        named(DeliveryLimits.Command.Take.class, PRIORITY, each -> each.take().queue());
+        named(DeliveryCommand.Take.class, PRIORITY, each -> each.take().queue());
         named(OwnBoundsCommand.Cancel.class, DIRECT, each -> each.queue());
         named(QueueCommand.Redrive.class, DIRECT, each -> each.queue());
         named(QueueCommand.Discard.class, DIRECT, each -> each.queue());
@@ -86,9 +100,9 @@ public final class CommandRules {
         owned(QueueCommand.Nack.class, CONTROL);
         owned(QueueCommand.Extend.class, CONTROL);
         owned(AttemptCommand.Fail.class, CONTROL);
-        owned(MessageHistory.Fail.class, CONTROL);
+        owned(FailWithFrames.class, CONTROL);
         owned(AttemptCommand.Lose.class, CONTROL);
-        owned(DeliveryLimits.Command.Begin.class, CONTROL);
+        owned(DeliveryCommand.Begin.class, CONTROL);
 
         checked(ConfigCommand.Commit.class, DIRECT, CommandRules::checkCommit);
         named(ConfigCommand.Rollback.class, DIRECT, each -> each.key());
@@ -98,19 +112,19 @@ public final class CommandRules {
         named(WorkCommand.Put.class, DIRECT, each -> each.group());
         named(WorkCommand.Remove.class, DIRECT, each -> each.group());
         named(WorkCommand.Join.class, PRIORITY, each -> each.group());
-        named(WorkExtension.Command.JoinAs.class, PRIORITY, each -> each.join().group());
-        named(WorkExtension.Command.Retire.class, DIRECT, each -> each.group());
+        named(NamedWorkerCommand.JoinAs.class, PRIORITY, each -> each.join().group());
+        named(NamedWorkerCommand.Retire.class, DIRECT, each -> each.group());
         owned(WorkCommand.Report.class, CONTROL);
         owned(WorkCommand.Release.class, CONTROL);
 
         named(JobCommand.Join.class, PRIORITY, each -> each.name());
         named(JobCommand.Control.class, DIRECT, each -> each.name());
         named(JobCommand.Revoke.class, DIRECT, each -> each.name());
-        named(UnlaunchedRuns.Command.GiveBack.class, CONTROL, each -> each.name());
+        named(UnlaunchedRunCommand.GiveBack.class, CONTROL, each -> each.name());
         owned(JobCommand.Plan.class, PRIORITY);
         owned(JobCommand.Start.class, PRIORITY);
         owned(JobCommand.Finish.class, CONTROL);
-        owned(UnlaunchedRuns.Command.Reclaim.class, PRIORITY);
+        owned(UnlaunchedRunCommand.Reclaim.class, PRIORITY);
     }
 
     private CommandRules() {}
@@ -136,13 +150,8 @@ public final class CommandRules {
         return RULES.getOrDefault(command.getClass(), NO_RULE);
     }
 
-    public static @Nullable Refusal checkLease(long nanos) {
-        return nanos > 0 && nanos <= ClientSettings.LEASE_MAX.toNanos()
-                ? null
-                : Refusal.invalid("the lease is " + Duration.ofNanos(nanos) + ". Use at most one hour on a client");
-    }
 
-    private static @Nullable Refusal checkDescription(Instances.Describe describe, Rights rights) {
+    private static @Nullable Refusal checkDescription(InstanceCommand.Describe describe, Rights rights) {
         return describe.rejections().stream()
                 .map(rejection -> rights.checkName(rejection.key()))
                 .filter(Objects::nonNull)

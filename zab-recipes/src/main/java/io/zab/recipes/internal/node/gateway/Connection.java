@@ -1,5 +1,10 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
@@ -41,7 +46,7 @@ final class Connection implements Gateway.Accepted {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.recipes.internal.remote.Gateway");
 
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long STANDBY_SILENCE_NANOS = 3 * ClientSettings.DEFAULT_LEASE.toNanos();
+    private static final long STANDBY_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
     /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
     private static final int BEHIND_BYTES_MAX = 4 << 20;
@@ -175,7 +180,7 @@ final class Connection implements Gateway.Accepted {
         }
         Refusal refusal = Checks.first(
                 Checks.range("the protocol version", hello.protocol(), 1, Integer.MAX_VALUE),
-                CommandRules.checkLease(hello.leaseNanos()),
+                Frames.checkLease(hello.leaseNanos()),
                 rights.checkApplication(hello.application()));
         if (refusal != null) {
             close(Frame.Reason.REFUSED, refusal.message());
@@ -226,7 +231,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     private int payloadBytesMax() {
-        return node.settings().payloadBytesMax().getAsInt() - Clients.FORWARD_BYTES;
+        return node.settings().payloadBytesMax().getAsInt() - ClientCommand.FORWARD_BYTES;
     }
 
     private void attach(Frame.Attach attach) {
@@ -237,7 +242,7 @@ final class Connection implements Gateway.Accepted {
         key = hash(attach.secret() + "/" + attach.identity());
         List<String> namespaces = caller().rights().namespaces();
         var command =
-                new Clients.Command.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);
+                new ClientCommand.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);
         gateway.admission.urgently(this, command, (result, failure) -> {
             if (result instanceof Refusal refusal) {
                 close(
@@ -279,10 +284,10 @@ final class Connection implements Gateway.Accepted {
     private boolean submit(Frame.Command frame) {
         long number = frame.number();
         int bytes = frame.record().length;
-        Object command = node.state().decode(frame.record());
+        Object command = Records.decode(frame.record());
         if (command == null
                 || number <= lastCommand
-                || openCommands >= Clients.WINDOW
+                || openCommands >= ClientCommand.WINDOW
                 || openBytes >= Frame.COMMAND_WINDOW_BYTES) {
             return false;
         }
@@ -295,9 +300,7 @@ final class Connection implements Gateway.Accepted {
         }
         openCommands++;
         openBytes += bytes;
-        byte[] record = node.state()
-                .clients()
-                .encode(new Clients.Command.Forward(id, generation, number, frame.acknowledged(), frame.record()));
+        byte[] record = Records.encode(new ClientCommand.Forward(id, generation, number, frame.acknowledged(), frame.record()));
         caller().commands().add(new Admission.Proposal(record, rule.lane(), (result, failure) -> {
             explain(result, explained -> {
                 openCommands--;
@@ -343,17 +346,17 @@ final class Connection implements Gateway.Accepted {
     }
 
     private boolean refute(byte[] record) {
-        if (!(node.state().decode(record) instanceof Sessions.Command.Refute refute)) {
+        if (!(Records.decode(record) instanceof SessionCommand.Refute refute)) {
             return false;
         }
-        Sessions.Session session = node.state().sessions().get(refute.session());
+        Session session = node.state().sessions().get(refute.session());
         if (session != null
                 && session.peer() == id
                 && session.isSuspected()
                 && session.suspicion() == refute.suspicion()) {
             gateway.admission.urgently(
                     this,
-                    new Clients.Command.Forward(id, generation, Clients.UNORDERED, 0, record),
+                    new ClientCommand.Forward(id, generation, ClientCommand.UNORDERED, 0, record),
                     (result, failure) -> {
                         if (failure != null) {
                             close(Frame.Reason.UNAVAILABLE, "the server could not keep the session alive: " + failure);
@@ -496,7 +499,7 @@ final class Connection implements Gateway.Accepted {
                         0, Math.min(DESCRIPTION_CHARS_MAX, hello.description().length()));
         return new ClientInfo(
                 id,
-                Sessions.label(id),
+                Peers.label(id),
                 caller().rights().name(),
                 hello.application().name(),
                 hello.application().namespace(),

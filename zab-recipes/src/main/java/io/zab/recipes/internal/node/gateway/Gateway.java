@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.format.Frame;
@@ -222,7 +223,7 @@ public final class Gateway {
 
     void detach(int client, long generation) {
         if (node.state().clients().isAttached(client, generation) && !node.isClosed()) {
-            var detach = new Clients.Command.Detach(client, generation);
+            var detach = new ClientCommand.Detach(client, generation);
             admission.urgently(detach, detach, (result, failure) -> {
                 if (failure != null) {
                     node.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.OwnerChange;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Query;
@@ -60,7 +62,7 @@ public final class Publisher {
     public List<View> fullView(int client) {
         View.OwnSessions own = sessionsOf(client);
         List<View> all = new ArrayList<>(List.of(own));
-        for (Sessions.Session session : own.sessions()) {
+        for (Session session : own.sessions()) {
             for (ClaimId claim : state.claimIdsOf(session.id())) {
                 all.add(viewOf(claim));
                 all.addAll(views.items(claim));
@@ -79,18 +81,18 @@ public final class Publisher {
     private void indexSessions(Connection connection) {
         remove(connection);
         List<Long> ids = state.sessions().of(connection.id()).stream()
-                .map(Sessions.Session::id)
+                .map(Session::id)
                 .toList();
         ids.forEach(session -> bySession.put(session, connection));
         byClient.put(connection.id(), new Served(connection, ids));
     }
 
     private View.OwnSessions sessionsOf(int client) {
-        List<Sessions.Session> own = state.sessions().of(client);
+        List<Session> own = state.sessions().of(client);
         return new View.OwnSessions(
                 own,
                 own.stream()
-                        .map(Sessions.Session::id)
+                        .map(Session::id)
                         .filter(id -> views.isAnnounced(id, true))
                         .toList());
     }
@@ -159,7 +161,7 @@ public final class Publisher {
                 changes.apply(owner).views().add(viewOf(claim));
             }
         }
-        for (WorkState.OwnerChange change : new LinkedHashSet<>(views.ownerChanges())) {
+        for (OwnerChange change : new LinkedHashSet<>(views.ownerChanges())) {
             Connection owner = bySession.get(change.owner().session());
             if (owner != null) {
                 View item = views.item(change.owner(), change.item());

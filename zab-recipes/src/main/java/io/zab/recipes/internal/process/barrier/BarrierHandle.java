@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process.barrier;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.recipes.Limits;
 import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.internal.format.Checks;
@@ -43,7 +45,7 @@ public final class BarrierHandle implements Barrier {
 
         @Override
         protected byte[] command(ClaimId claim) {
-            return barriers.encode(new BarrierState.Command.Arrive(claim, name, parties));
+            return Records.encode(new BarrierCommand.Arrive(claim, name, parties));
         }
 
         @Override
@@ -62,7 +64,7 @@ public final class BarrierHandle implements Barrier {
                 super.onTimeout();
             } else {
                 leaving = true;
-                client.outbox().send(barriers.encode(new BarrierState.Command.Leave(claimId())), Outbox.Waiter.NONE);
+                client.outbox().send(Records.encode(new BarrierCommand.Leave(claimId())), Outbox.Waiter.NONE);
             }
         }
 

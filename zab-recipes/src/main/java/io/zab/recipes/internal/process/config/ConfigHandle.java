@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.config;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
@@ -78,7 +79,7 @@ public final class ConfigHandle implements ConfigStore {
                             .fetch(
                                     new Query.Versions(key, 1),
                                     RecipeClient.onAnswer(completion, answer -> completion.complete(answer, null)))),
-                    answer -> ConfigViews.excerpt((Answer) answer).get(key));
+                    answer -> ConfigView.excerpt((Answer) answer).get(key));
         }
         return client.host().isSuspended()
                 ? ZabFuture.failed(RecipeClient.suspendedException())
@@ -106,7 +107,7 @@ public final class ConfigHandle implements ConfigStore {
             return ZabFuture.failed(refusal.toException());
         }
         return client.isRemote()
-                ? client.query(query, answer -> reader.apply(ConfigViews.excerpt(answer)))
+                ? client.query(query, answer -> reader.apply(ConfigView.excerpt(answer)))
                 : client.read(store::view, view -> reader.apply((ConfigView) view));
     }
 
@@ -136,22 +137,21 @@ public final class ConfigHandle implements ConfigStore {
     public CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision) {
         return client.submit(
                 Checks.name("key", key),
-                store,
                 new ConfigCommand.Rollback(key, toRevision, expectedRevision),
                 Long.class::isInstance);
     }
 
     private <T> CompletableFuture<T> commit(List<Operation> operations, Function<Object, T> mapping) {
-        Refusal refusal = ConfigState.check(operations);
+        Refusal refusal = ConfigCommand.check(operations);
         if (refusal != null
                 || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
-            return client.submit(refusal, store, new ConfigCommand.Commit(0, operations), mapping);
+            return client.submit(refusal, new ConfigCommand.Commit(0, operations), mapping);
         }
         return client.operation(completion -> commitInSession(operations, completion), mapping);
     }
 
     private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {
-        LongFunction<byte[]> record = session -> store.encode(new ConfigCommand.Commit(session, operations));
+        LongFunction<byte[]> record = session -> Records.encode(new ConfigCommand.Commit(session, operations));
         Lease lease;
         synchronized (client) {
             lease = commitsAwaitingSession > 0 ? null : client.session().usableLease();

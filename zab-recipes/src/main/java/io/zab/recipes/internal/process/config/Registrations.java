@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.config;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.NodeClosedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
@@ -107,7 +108,7 @@ final class Registrations implements StateListener {
             }
             proposed = true;
             ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
-            return client.tryPropose(store.encode(command), (result, failure) -> {
+            return client.tryPropose(Records.encode(command), (result, failure) -> {
                 if (result instanceof Long revision) {
                     onWritten(session, revision);
                 } else {
@@ -150,7 +151,7 @@ final class Registrations implements StateListener {
             registered.fail(why);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
-                client.outbox().send(store.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
+                client.outbox().send(Records.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
             }
         }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.config;
 
+import io.zab.recipes.internal.format.config.Revisions;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
@@ -87,7 +88,7 @@ final class Watches implements StateListener {
             cursors.all().forEach(Cursor::onChange);
         } else {
             Set<String> prefixes = new LinkedHashSet<>();
-            ChangeLog.View log = view.log();
+            Revisions log = view.log();
             for (ConfigView.Revision row = log.after(checked); row != null; row = log.after(row.zxid())) {
                 collectPrefixes(row, prefixes);
             }
@@ -220,7 +221,7 @@ final class Watches implements StateListener {
                         .ifPresentOrElse(
                                 reached -> {
                                     needsReset = reached.reset();
-                                    dispatchTurn(ConfigViews.excerpt(answer), !reached.more());
+                                    dispatchTurn(ConfigView.excerpt(answer), !reached.more());
                                 },
                                 this::close);
             });
@@ -253,7 +254,7 @@ final class Watches implements StateListener {
                 return call(view.revision(), () -> watcher.onReset(entries));
             }
             int delivered = 0;
-            ChangeLog.View log = view.log();
+            Revisions log = view.log();
             for (ConfigView.Revision row = log.after(seen); row != null; row = log.after(row.zxid())) {
                 List<Change> changes = row.under(prefix);
                 if (!changes.isEmpty()

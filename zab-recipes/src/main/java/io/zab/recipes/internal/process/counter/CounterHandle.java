@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.counter;
 
+import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -28,12 +29,12 @@ public final class CounterHandle implements Counter {
 
     @Override
     public CompletableFuture<Long> addAndGet(long delta) {
-        return client.submit(null, counters, new CounterState.Command.Add(name, delta), Long.class::cast);
+        return client.submit(null, new CounterCommand.Add(name, delta), Long.class::cast);
     }
 
     @Override
     public CompletableFuture<Boolean> compareAndSet(long expected, long value) {
         return client.submit(
-                null, counters, new CounterState.Command.CompareAndSet(name, expected, value), Boolean.class::cast);
+                null, new CounterCommand.CompareAndSet(name, expected, value), Boolean.class::cast);
     }
 }

@@ -30,6 +30,6 @@ record ActiveRun(String name, JobRow.Run row, Lease lease, SessionHold hold) imp
 
     @Override
     public String toString() {
-        return "the run of " + JobState.named(name) + " for " + scheduledTime();
+        return "the run of " + JobRow.named(name) + " for " + scheduledTime();
     }
 }

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.StatusView;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -51,7 +54,7 @@ public class ControlHandle implements JobControl {
     }
 
     private Optional<JobStatus> statusIn(Answer answer) {
-        return answer.first(View.JobInfo.class).map(info -> JobViews.status(info, namespace));
+        return answer.first(View.JobInfo.class).map(info -> StatusView.of(info, namespace));
     }
 
     @Override
@@ -76,11 +79,11 @@ public class ControlHandle implements JobControl {
 
     @Override
     public CompletableFuture<Boolean> forceRelease(long token) {
-        byte[] record = jobs.state.encode(new JobCommand.Revoke(name, token));
+        byte[] record = Records.encode(new JobCommand.Revoke(name, token));
         return afterRead(
                 (status, completion) -> {
                     if (status.isEmpty()) {
-                        completion.complete(JobState.unknown(name), null);
+                        completion.complete(JobRow.unknown(name), null);
                     } else if (status.get()
                             .currentRun()
                             .filter(run -> run.token() == token)
@@ -89,7 +92,7 @@ public class ControlHandle implements JobControl {
                     } else {
                         propose(record, (result, failure) -> {
                             if (Boolean.TRUE.equals(result)) {
-                                jobs.releases.await(JobState.named(name), new Query.RunExpiry(name, token), completion);
+                                jobs.releases.await(JobRow.named(name), new Query.RunExpiry(name, token), completion);
                             } else {
                                 completion.complete(result, failure);
                             }
@@ -104,14 +107,14 @@ public class ControlHandle implements JobControl {
         return afterRead(
                 (status, completion) -> {
                     if (mustExist && status.isEmpty()) {
-                        completion.complete(JobState.unknown(name), null);
+                        completion.complete(JobRow.unknown(name), null);
                     } else {
                         // The job may be removed before the record is applied.
                         boolean guarded = mustExist
                                 && action == Action.PAUSE
                                 && (client.isRemote() || client.state().has(Feature.PAUSE_EXISTING));
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
-                        propose(jobs.state.encode(command), completion);
+                        propose(Records.encode(command), completion);
                     }
                 },
                 RecipeClient::noResult);

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
@@ -28,7 +29,7 @@ public final class JobHandle extends ControlHandle implements Job {
         this.scope = scope;
         this.description = Objects.requireNonNull(
                 Objects.requireNonNull(schedule, "schedule").description(), "the schedule's description");
-        Checks.require(Checks.name("description of the schedule of " + JobState.named(name), description));
+        Checks.require(Checks.name("description of the schedule of " + JobRow.named(name), description));
         this.options = Objects.requireNonNull(options, "options");
         this.occurrences = new Occurrences(schedule, description, options);
     }
@@ -48,7 +49,7 @@ public final class JobHandle extends ControlHandle implements Job {
     public JobRunner run(JobTask task) {
         Objects.requireNonNull(task, "task");
         TaskThreads threads = new TaskThreads(
-                "zab-recipes-" + client.settings().self() + "-" + JobState.named(name),
+                "zab-recipes-" + client.settings().self() + "-" + JobRow.named(name),
                 namespace.local(name),
                 task,
                 options.threadFactory().orElse(Thread::new),
@@ -62,7 +63,7 @@ public final class JobHandle extends ControlHandle implements Job {
             occurrences.after(client.host().wallMillis(), StartedOccurrences.NONE);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "The schedule " + Checks.quote(description) + " of " + JobState.named(name) + " is invalid: " + e,
+                    "The schedule " + Checks.quote(description) + " of " + JobRow.named(name) + " is invalid: " + e,
                     e);
         }
         RunnerClient runner = new RunnerClient(jobs, scope, name, description, occurrences, options, starter);

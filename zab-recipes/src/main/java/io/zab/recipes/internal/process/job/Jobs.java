@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
@@ -118,7 +119,7 @@ public final class Jobs implements StateListener, SharedClock {
 
     /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
     private void replace(RunnerClient first, RunnerClient second) {
-        String job = JobState.named(first.name);
+        String job = JobRow.named(first.name);
         boolean sameSchedule = first.schedule.equals(second.schedule);
         if (!second.options.replaceRunner() && !(sameSchedule && first.taskClass.equals(second.taskClass))) {
             throw new IllegalStateException("This node already runs " + job + " with "
@@ -151,7 +152,7 @@ public final class Jobs implements StateListener, SharedClock {
         } else {
             if (nextConflictErrorAt.remove(runner.name) != null) {
                 LOG.info(
-                        "No other application owns {} any more, so this node will run it", JobState.named(runner.name));
+                        "No other application owns {} any more, so this node will run it", JobRow.named(runner.name));
             }
             client.gate(Feature.JOBS).whenOpen(waiter);
         }
@@ -251,12 +252,12 @@ public final class Jobs implements StateListener, SharedClock {
             checkDeferredSoon(name);
             LOG.info(
                     "This node stands by for {} until the sessions of application {} have ended",
-                    JobState.named(name),
+                    JobRow.named(name),
                     Checks.quote(lapsing.get().owner()));
         } else if (now >= nextConflictErrorAt.getOrDefault(name, now)) {
             nextConflictErrorAt.put(name, now + CONFLICT_GAP_NANOS);
             checkDeferredSoon(name);
-            LOG.error("This node does not run {}. {}", JobState.named(name), cause.getMessage());
+            LOG.error("This node does not run {}. {}", JobRow.named(name), cause.getMessage());
         }
     }
 
@@ -268,7 +269,7 @@ public final class Jobs implements StateListener, SharedClock {
             LOG.warn(
                     "This {} cannot run {} yet, and keeps trying: {}",
                     client.isRemote() ? "client" : "node",
-                    JobState.named(name),
+                    JobRow.named(name),
                     problem);
         }
     }

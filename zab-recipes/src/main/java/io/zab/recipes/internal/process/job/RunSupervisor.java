@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.ClaimId;
@@ -97,9 +100,9 @@ final class RunSupervisor {
         if (watched.exists() && watched.equals(job.past().run()) && job.past().endedAt() == JobRow.NEVER) {
             LOG.warn(
                     "The run of {} with token {} is recorded as interrupted: peer {} stopped or was cut off",
-                    JobState.named(name),
+                    JobRow.named(name),
                     watched.token(),
-                    Sessions.label(watched.peer()));
+                    Peers.label(watched.peer()));
         }
         JobRow.Run current = job.current();
         watched = current;
@@ -134,7 +137,7 @@ final class RunSupervisor {
     }
 
     void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {
-        byte[] record = state.extension().encode(new UnlaunchedRuns.Command.GiveBack(name, runner, fromToken, toToken));
+        byte[] record = Records.encode(new UnlaunchedRunCommand.GiveBack(name, runner, fromToken, toToken));
         if (client.isClosed()) {
             // The outbox has stopped, but a closing node still accepts proposals.
             client.host()

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
@@ -215,7 +218,7 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     @Override
     protected byte[] command(ClaimId claim) {
-        return jobs.state.encode(new JobCommand.Join(claim, name, schedule));
+        return Records.encode(new JobCommand.Join(claim, name, schedule));
     }
 
     @Override
@@ -270,7 +273,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             return; // The claim is about to fail.
         }
         JobRow job = view.job();
-        Sessions.Session session = client.views().session(claimId().session());
+        Session session = client.views().session(claimId().session());
         if (job.current().exists()
                 || !jobs.clock.isKnown()
                 || session == null
@@ -313,9 +316,9 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     private void reclaim(JobRow job, JobRow.Run run, long now, boolean skip) {
-        UnlaunchedRuns.Command reclaim =
-                new UnlaunchedRuns.Command.Reclaim(claimId(), job.revision(), run.token(), now, skip);
-        propose(jobs.state.extension().encode(reclaim), job);
+        UnlaunchedRunCommand reclaim =
+                new UnlaunchedRunCommand.Reclaim(claimId(), job.revision(), run.token(), now, skip);
+        propose(Records.encode(reclaim), job);
     }
 
     private void startExtraRun(JobRow job, Cause cause, long now) {
@@ -384,7 +387,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     private void propose(JobCommand command, JobRow basis) {
-        propose(jobs.state.encode(command), basis);
+        propose(Records.encode(command), basis);
     }
 
     private void propose(byte[] record, JobRow basis) {
@@ -410,7 +413,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             Outcome outcome = mode == Mode.OVERDUE ? Outcome.INTERRUPTED : ofTask;
             JobCommand finish = new JobCommand.Finish(
                     claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
-            client.outbox().send(jobs.state.encode(finish), awaitRecording());
+            client.outbox().send(Records.encode(finish), awaitRecording());
         } else {
             run.hold().lose();
             // The run is invalid, so the next run need not wait for the old session to expire.
@@ -505,7 +508,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         if (!supervisor.isIdle()) {
             LOG.warn(
                     "The task of {} ignores its interrupt. No other run starts until it returns or its run is released",
-                    JobState.named(name));
+                    JobRow.named(name));
         }
         stopped.complete(null);
     }

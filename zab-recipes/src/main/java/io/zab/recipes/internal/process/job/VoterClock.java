@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
@@ -293,6 +294,6 @@ final class VoterClock {
     }
 
     private void propose(JobCommand command, Duration deadline, RecipeHost.Completion completion) {
-        client.host().propose(jobs.encode(command), MountHost.Lane.URGENT, deadline, completion);
+        client.host().propose(Records.encode(command), MountHost.Lane.URGENT, deadline, completion);
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.latch;
 
+import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
@@ -81,8 +82,7 @@ public final class Latches implements StateListener {
         public CompletableFuture<Void> countDown(String participant) {
             return client.submit(
                     Checks.name("participant", participant),
-                    latches,
-                    new LatchState.Command.CountDown(name, count, participant),
+                    new LatchCommand.CountDown(name, count, participant),
                     RecipeClient::noResult);
         }
 
@@ -106,7 +106,7 @@ public final class Latches implements StateListener {
 
         @Override
         public CompletableFuture<Boolean> delete() {
-            return client.submit(null, latches, new LatchState.Command.Delete(name), Boolean.class::cast);
+            return client.submit(null, new LatchCommand.Delete(name), Boolean.class::cast);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process.lock;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
@@ -63,7 +65,7 @@ final class ForcedReleases implements StateListener {
 
     /** The caller must not hold the monitor. */
     CompletableFuture<Boolean> release(Kind kind, String name, long token) {
-        byte[] record = locks.extension().encode(new LockExtension.Command.Revoke(kind, name, token));
+        byte[] record = Records.encode(new LockCommand.Revoke(kind, name, token));
         return client.operation(
                 completion -> client.proposeWithPriority(record, (result, failure) -> {
                     if (Boolean.TRUE.equals(result)) {

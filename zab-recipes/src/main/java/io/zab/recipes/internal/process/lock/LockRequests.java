@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.process.lock;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
@@ -171,8 +174,8 @@ public final class LockRequests implements FencedSemaphore {
         @Override
         protected byte[] command(ClaimId claim) {
             return payload == null
-                    ? locks.encode(new LockState.Acquire(claim, kind, name, capacity, permits, queues()))
-                    : locks.extension().encode(new LockExtension.Command.Campaign(claim, name, payload));
+                    ? Records.encode(new Acquire(claim, kind, name, capacity, permits, queues()))
+                    : Records.encode(new LockCommand.Campaign(claim, name, payload));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.FailureText;
@@ -169,7 +170,7 @@ final class HandlerRun<T> {
     private void sendExtension(Outbox.Waiter waiter) {
         QueueCommand extend =
                 new QueueCommand.Extend(id, message.token(), options.lease().toNanos());
-        client.outbox().send(queue.queues.encode(extend), waiter);
+        client.outbox().send(Records.encode(extend), waiter);
     }
 
     private static void cancel(Scheduler.@Nullable Alarm alarm) {
@@ -312,7 +313,7 @@ final class HandlerRun<T> {
 
     private byte[] encode(Decision result) {
         if (result.outcome() == Outcome.SUCCEEDED) {
-            return queue.queues.encode(new QueueCommand.Ack(id, message.token()));
+            return Records.encode(new QueueCommand.Ack(id, message.token()));
         }
         return lost && decision == null
                 ? queue.lose(id, message.token())

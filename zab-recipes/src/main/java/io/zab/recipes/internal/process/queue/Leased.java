@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
@@ -84,7 +85,7 @@ class Leased<T> implements Delivery<T> {
     }
 
     private CompletableFuture<Boolean> submit(@Nullable Refusal refusal, QueueCommand command) {
-        return refusal != null ? ZabFuture.failed(refusal.toException()) : submit(queue.queues.encode(command));
+        return refusal != null ? ZabFuture.failed(refusal.toException()) : submit(Records.encode(command));
     }
 
     private CompletableFuture<Boolean> submit(byte[] record) {

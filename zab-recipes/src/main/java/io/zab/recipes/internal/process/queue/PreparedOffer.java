@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.recipes.internal.format.Charges;
 import io.zab.MountHost;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Answer;
@@ -59,9 +60,9 @@ public final class PreparedOffer {
 
     /** Estimates the heap that the message takes, here or in its queue. */
     public long heapBytes() {
-        return Table.charge(queue())
+        return Charges.ofRow(queue())
                 + valueBytes()
-                + (key == null ? 0 : KeysAndAttemptLimits.charge(queue(), key.value()));
+                + (key == null ? 0 : Charges.ofOfferKey(queue(), key.value()));
     }
 
     /** Submits the offer with the propose timeout. */
@@ -151,7 +152,7 @@ public final class PreparedOffer {
             long messages = load.messages() + messagesAhead;
             long bytes = load.bytes() + bytesAhead;
             long keys = load.keys();
-            long heap = Table.charge(first.queue()) + bytesAhead;
+            long heap = Charges.ofRow(first.queue()) + bytesAhead;
             Refusal refusal = answer.refusal();
             int accepted = 0;
             while (refusal == null && accepted < offers.size()) {

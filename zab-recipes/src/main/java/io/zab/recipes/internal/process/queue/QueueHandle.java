@@ -128,7 +128,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             return new PreparedOffer(requests, offer, null, millis);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
-        Refusal badKey = KeysAndAttemptLimits.checkKey(key, retentionNanos);
+        Refusal badKey = OwnBoundsCommand.checkKey(key, retentionNanos);
         if (badKey != null) {
             throw badKey.toException();
         }
@@ -152,7 +152,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Boolean> cancel(long id) {
-        return client.submit(null, queues.extension(), new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
+        return client.submit(null, new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
     }
 
     @Override
@@ -198,7 +198,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     }
 
     private CompletableFuture<Boolean> submit(QueueCommand command) {
-        return client.submit(null, queues, command, Boolean.class::cast);
+        return client.submit(null, command, Boolean.class::cast);
     }
 
     private final class Take extends Wait<Optional<Delivery<T>>> {

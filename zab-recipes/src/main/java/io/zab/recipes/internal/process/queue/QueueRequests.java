@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.ClaimId;
@@ -114,7 +118,7 @@ public final class QueueRequests {
     private byte[] inheritingTake(ClaimId claim, long leaseNanos, boolean waits, boolean byConsumer) {
         fetchInheritedBounds(); // Only rejectIfExhausted needs them.
         var take = new QueueCommand.Take(claim, name, Bounds.INHERITED, leaseNanos, waits);
-        return queues.limits.encode(new DeliveryLimits.Command.Take(take, byConsumer));
+        return Records.encode(new DeliveryCommand.Take(take, byConsumer));
     }
 
     /** Returns the bounds that an offer names. */
@@ -138,18 +142,18 @@ public final class QueueRequests {
         }
         if (limitsDeliveries()) {
             var take = new QueueCommand.Take(
-                    claim, name, requested(), Math.max(leaseNanos, DeliveryLimits.BEGIN_NANOS), waits);
-            return queues.limits.encode(new DeliveryLimits.Command.Take(take, false));
+                    claim, name, requested(), Math.max(leaseNanos, DeliveryCommand.BEGIN_NANOS), waits);
+            return Records.encode(new DeliveryCommand.Take(take, false));
         }
         if (allowsOwnBounds()) {
-            return queues.encodeWithOwnBounds(
+            return Records.encode(
                     new OwnBoundsCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
         }
         Bounds named = heldBack ? boundsInUse() : bounds;
         if (!named.equals(bounds)) {
             ask();
         }
-        return queues.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
+        return Records.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
     }
 
     /** Like {@link #take}, for a consumer. */
@@ -159,18 +163,18 @@ public final class QueueRequests {
         }
         var take = new QueueCommand.Take(claim, name, requested(), leaseNanos, true);
         if (limitsDeliveries()) {
-            return queues.limits.encode(new DeliveryLimits.Command.Take(take, true));
+            return Records.encode(new DeliveryCommand.Take(take, true));
         }
         return client.isActive(Feature.CRASH_COUNTS)
-                ? queues.attempts.encode(new AttemptCommand.ConsumerTake(take))
+                ? Records.encode(new AttemptCommand.ConsumerTake(take))
                 : take(claim, leaseNanos, true);
     }
 
     /** Records that a delivery begins, and reports whether the application may see it. The caller holds the monitor. */
     void begin(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
-        var begin = new DeliveryLimits.Command.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
+        var begin = new DeliveryCommand.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
         client.outbox()
-                .send(queues.limits.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
+                .send(Records.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
     }
 
     /**
@@ -181,7 +185,7 @@ public final class QueueRequests {
         Message leased = taken.message();
         boolean exhausted = countsCrashes() && leased.attempts() > requested().maxAttempts() && taken.crashes() > 0;
         if (exhausted) {
-            String cause = QueueState.CRASHED + ", perhaps before any handler saw it";
+            String cause = AttemptCommand.CRASHED + ", perhaps before any handler saw it";
             client.outbox().send(nack(taken.id(), leased.token(), 0, cause), Outbox.Waiter.NONE);
         }
         return exhausted;
@@ -191,8 +195,8 @@ public final class QueueRequests {
     byte[] nack(long id, long token, long delayNanos, String cause) {
         QueueCommand.Nack nack = new QueueCommand.Nack(id, token, delayNanos);
         return !cause.isEmpty() && client.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
-                ? queues.attempts.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
-                : queues.encode(nack);
+                ? Records.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
+                : Records.encode(nack);
     }
 
     /** Adds the stack frames, if the mount version and the payload limit allow it. */
@@ -201,7 +205,7 @@ public final class QueueRequests {
                 && !cause.isEmpty()
                 && client.gate(Feature.MESSAGE_HISTORY).isOpen()) {
             var fail = new AttemptCommand.Fail(new QueueCommand.Nack(id, token, delayNanos), FailureText.of(cause));
-            byte[] record = queues.history.encode(new MessageHistory.Fail(fail, frames));
+            byte[] record = Records.encode(new FailWithFrames(fail, frames));
             if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
                 return record;
             }
@@ -212,7 +216,7 @@ public final class QueueRequests {
     /** Returns the record that returns a message whose consumer was cut off. */
     byte[] lose(long id, long token) {
         return client.gate(Feature.CRASH_COUNTS).isOpen()
-                ? queues.attempts.encode(new AttemptCommand.Lose(id, token))
+                ? Records.encode(new AttemptCommand.Lose(id, token))
                 : nack(id, token, 0, "");
     }
 
@@ -230,13 +234,13 @@ public final class QueueRequests {
         if (key != null) {
             var keyed = new OwnBoundsCommand.KeyedOffer(offer, key.value(), key.retentionNanos(), key.maxKeys());
             return timeMillis == null
-                    ? queues.encodeWithOwnBounds(keyed)
-                    : queues.timedOffers.encode(new TimedOffers.Command.KeyedOffer(keyed, timeMillis));
+                    ? Records.encode(keyed)
+                    : Records.encode(new TimedOfferCommand.KeyedOffer(keyed, timeMillis));
         }
         if (timeMillis != null) {
-            return queues.timedOffers.encode(new TimedOffers.Command.Offer(offer, timeMillis));
+            return Records.encode(new TimedOfferCommand.Offer(offer, timeMillis));
         }
-        return ownBounds ? queues.encodeWithOwnBounds(new OwnBoundsCommand.Offer(offer)) : queues.encode(offer);
+        return ownBounds ? Records.encode(new OwnBoundsCommand.Offer(offer)) : Records.encode(offer);
     }
 
     /** Proposes an offer without a key. The caller must not hold the monitor. */

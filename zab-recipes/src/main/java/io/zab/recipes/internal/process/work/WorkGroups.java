@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process.work;
 
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
@@ -80,7 +82,7 @@ public final class WorkGroups implements StateListener {
 
     @Override
     public void afterRecord() {
-        for (WorkState.OwnerChange change : client.views().ownerChanges()) {
+        for (OwnerChange change : client.views().ownerChanges()) {
             if (client.claims().find(change.owner()) instanceof WorkerClient worker) {
                 worker.reconcile(change.item());
             }
@@ -107,15 +109,15 @@ public final class WorkGroups implements StateListener {
         @Override
         public CompletableFuture<Void> put(String item, int weight) {
             Refusal refusal = Checks.first(
-                    Checks.name("item", item), Checks.range("the weight", weight, 1, WorkState.WEIGHT_MAX));
+                    Checks.name("item", item), Checks.range("the weight", weight, 1, WorkCommand.WEIGHT_MAX));
             return client.submit(
-                    refusal, work, new WorkCommand.Put(name, settings(options), item, weight), RecipeClient::noResult);
+                    refusal, new WorkCommand.Put(name, settings(options), item, weight), RecipeClient::noResult);
         }
 
         @Override
         public CompletableFuture<Void> remove(String item) {
             return client.submit(
-                    Checks.name("item", item), work, new WorkCommand.Remove(name, item), RecipeClient::noResult);
+                    Checks.name("item", item), new WorkCommand.Remove(name, item), RecipeClient::noResult);
         }
 
         @Override
@@ -131,8 +133,7 @@ public final class WorkGroups implements StateListener {
         public CompletableFuture<Void> retire(String worker) {
             return client.submit(
                     Checks.name("worker name", worker),
-                    work.extension(),
-                    new WorkExtension.Command.Retire(name, worker),
+                    new NamedWorkerCommand.Retire(name, worker),
                     RecipeClient::noResult);
         }
 
@@ -153,7 +154,7 @@ public final class WorkGroups implements StateListener {
 
         private Worker add(@Nullable String workerName, int capacity, WorkHandler handler) {
             Objects.requireNonNull(handler, "handler");
-            Checks.require(Checks.range("the capacity", capacity, 1, WorkState.WEIGHT_MAX));
+            Checks.require(Checks.range("the capacity", capacity, 1, WorkCommand.WEIGHT_MAX));
             synchronized (client) {
                 client.requireOpen();
                 long key = client.settings().processId() + ++created;

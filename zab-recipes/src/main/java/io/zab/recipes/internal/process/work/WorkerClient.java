@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process.work;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.PayloadTooLargeException;
@@ -145,8 +147,8 @@ final class WorkerClient extends Claim implements Worker {
         reportedLoad = load;
         WorkCommand.Join join = new WorkCommand.Join(claim, group, settings, key, capacity, load);
         return name == null
-                ? work.encode(join)
-                : work.extension().encode(new WorkExtension.Command.JoinAs(join, name, graceNanos));
+                ? Records.encode(join)
+                : Records.encode(new NamedWorkerCommand.JoinAs(join, name, graceNanos));
     }
 
     @Override
@@ -250,7 +252,7 @@ final class WorkerClient extends Claim implements Worker {
     }
 
     void release(WorkCommand.Release release, Outbox.Waiter waiter) {
-        heldReleases.add(() -> client.outbox().send(work.encode(release), waiter));
+        heldReleases.add(() -> client.outbox().send(Records.encode(release), waiter));
         if (draining || (member && lease().isValid())) {
             sendHeldReleases();
         }
@@ -298,7 +300,7 @@ final class WorkerClient extends Claim implements Worker {
 
     private void report() {
         reportedLoad = load;
-        client.outbox().send(work.encode(new WorkCommand.Report(claimId(), load, draining)), Outbox.Waiter.NONE);
+        client.outbox().send(Records.encode(new WorkCommand.Report(claimId(), load, draining)), Outbox.Waiter.NONE);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.barrier;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.BarrierCommand;
+import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.Limits;
@@ -23,15 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated barriers. An arrival keeps its generation until its client has seen it and withdraws the claim, so the
  * result survives snapshot catch-up.
  */
-public final class BarrierState extends RecipeState<BarrierState.Command> {
-    public sealed interface Command {
-        @Tag(1)
-        record Arrive(ClaimId claim, String name, int parties) implements Command {}
-
-        /** Withdraws an arrival, unless the barrier has tripped. */
-        @Tag(2)
-        record Leave(ClaimId claim) implements Command {}
-    }
+public final class BarrierState extends RecipeState<BarrierCommand> {
 
     /** @param generation the zxid of the record that tripped the barrier; 0 while it waits */
     private record Arrival(String name, int parties, long generation) {}
@@ -39,13 +34,13 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
     private final Table<ClaimId, Arrival> arrivals = new Table<>(
             ClaimId.CODEC,
             Codec.records(Arrival.class),
-            (claim, arrival) -> 2 * Table.charge(arrival.name()),
+            (claim, arrival) -> 2 * Charges.ofRow(arrival.name()),
             (claim, row) -> row.name());
     private final List<Table<?, ?>> tables = List.of(arrivals);
     private final Map<String, TreeSet<ClaimId>> waiting = new HashMap<>();
 
     public BarrierState(ReplicatedState state) {
-        super(state, 8, Codec.records(Command.class));
+        super(state, BarrierCommand.class);
         state.reserveFor(arrivals);
     }
 
@@ -59,12 +54,12 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Command.Leave leave) {
+    protected Object apply(BarrierCommand command) {
+        if (command instanceof BarrierCommand.Leave leave) {
             leave(leave.claim());
             return true;
         }
-        return arrive((Command.Arrive) command);
+        return arrive((BarrierCommand.Arrive) command);
     }
 
     private void leave(ClaimId claim) {
@@ -73,7 +68,7 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
         }
     }
 
-    private Object arrive(Command.Arrive arrive) {
+    private Object arrive(BarrierCommand.Arrive arrive) {
         Refusal refusal = Checks.first(
                 Checks.range("the number of parties", arrive.parties(), 1, Limits.PARTIES),
                 state.checkClaim(arrive.claim(), Kind.BARRIER, arrive.name()),
@@ -95,7 +90,7 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
         return true;
     }
 
-    private @Nullable Refusal checkParties(Command.Arrive arrive) {
+    private @Nullable Refusal checkParties(BarrierCommand.Arrive arrive) {
         TreeSet<ClaimId> group = waiting.get(arrive.name());
         int parties = group == null
                 ? arrive.parties()
@@ -144,6 +139,6 @@ public final class BarrierState extends RecipeState<BarrierState.Command> {
 
     @Override
     protected Inventory inventory() {
-        return Inventory.ofClaims(Inventory.Category.BARRIERS, arrivals, Arrival::name);
+        return Inventory.ofClaims(Category.BARRIERS, arrivals, Arrival::name);
     }
 }

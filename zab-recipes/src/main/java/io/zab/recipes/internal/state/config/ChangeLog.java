@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.config;
 
+import io.zab.recipes.internal.format.config.Revisions;
 import io.zab.Codec;
 import io.zab.Snapshot;
 import io.zab.collect.PersistentMap;
@@ -31,43 +32,9 @@ public final class ChangeLog implements Section {
     private long bytes;
     private long trimmedThrough;
 
-    /** The log at one moment. */
-    public record View(Revision[] oldest, PersistentMap<Long, Revision[]> middle, Revision[] newest) {
-        /** Returns the first revision after a zxid; null if there is none. */
-        @Nullable
-        public Revision after(long zxid) {
-            Revision found = firstAfter(oldest, zxid);
-            if (found != null) {
-                return found;
-            }
-            PersistentMap.Node<Long, Revision[]> chunk = middle.higher(zxid);
-            return firstAfter(chunk == null ? newest : chunk.value(), zxid);
-        }
 
-        private static @Nullable Revision firstAfter(Revision[] chunk, long zxid) {
-            if (chunk.length == 0 || chunk[chunk.length - 1].zxid() <= zxid) {
-                return null;
-            }
-            int at = 0;
-            while (chunk[at].zxid() <= zxid) {
-                at++;
-            }
-            return chunk[at];
-        }
-
-        /** Returns the zxid of the last revision at or before a zxid; 0 if there is none. */
-        public long floor(long zxid) {
-            PersistentMap.Node<Long, Revision[]> chunk = middle.floor(zxid);
-            long found = chunk == null ? 0 : chunk.key();
-            for (Revision next = after(found); next != null && next.zxid() <= zxid; next = after(found)) {
-                found = next.zxid();
-            }
-            return found;
-        }
-    }
-
-    View view() {
-        return new View(oldest, middle, newest);
+    Revisions view() {
+        return new Revisions(oldest, middle, newest);
     }
 
     /** Returns the zxid of the last revision that was removed; 0 if none was. */
@@ -116,7 +83,7 @@ public final class ChangeLog implements Section {
 
     @Override
     public Snapshot snapshot() {
-        View view = view();
+        Revisions view = view();
         int size = size();
         long trimmed = trimmedThrough;
         return out -> {

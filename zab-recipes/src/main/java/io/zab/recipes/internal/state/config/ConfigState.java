@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.config;
 
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
@@ -34,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The change log and the history of deleted keys have their own memory budget, so a deletion frees memory at once.
  */
 public final class ConfigState extends RecipeState<ConfigCommand> {
-    public static final byte CODE = 4;
     /** A larger ephemeral value is data, which must not take the reserve from locks. */
     private static final int RESERVED_VALUE_BYTES = 16 << 10;
 
@@ -55,7 +56,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     private @Nullable Revision lastRevision;
 
     public ConfigState(ReplicatedState state) {
-        super(state, CODE, Codec.records(ConfigCommand.class));
+        super(state, ConfigCommand.class);
     }
 
     public ConfigView view() {
@@ -76,30 +77,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         return history == null || !history.current().present() ? Version.ABSENT : history.current();
     }
 
-    /** Checks what does not depend on the state. */
-    public static @Nullable Refusal check(List<Operation> operations) {
-        if (operations.size() > Limits.TXN_OPERATIONS) {
-            return Refusal.limit("the transaction has " + operations.size() + " operations, and the limit is "
-                    + Limits.TXN_OPERATIONS + ". Split it");
-        }
-        Refusal refusal = null;
-        for (Operation operation : operations) {
-            if (operation instanceof Operation.Put put) {
-                refusal = Checks.first(refusal, Checks.name("key", put.key()), Checks.value(put.value()));
-            } else if (operation instanceof Operation.Delete delete) {
-                refusal = Checks.first(refusal, Checks.name("key", delete.key()));
-            } else if (operation instanceof Operation.IfRevision condition) {
-                refusal = Checks.first(refusal, Checks.name("key", condition.key()));
-            }
-        }
-        return refusal;
-    }
 
-    @Override
-    protected @Nullable ConfigCommand decode(byte[] record) {
-        ConfigCommand put = PlainPut.decode(record);
-        return put != null ? put : super.decode(record);
-    }
 
     @Override
     protected Object apply(ConfigCommand command) {
@@ -125,7 +103,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     private Object commit(long session, long registration, List<Operation> operations) {
-        Refusal refusal = check(operations);
+        Refusal refusal = ConfigCommand.check(operations);
         if (refusal != null) {
             return refusal;
         }
@@ -197,7 +175,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
 
     private long growth(String key, Version written) {
         KeyHistory before = keys.get(key);
-        return (written.present() ? Table.charge(key) + KeyHistory.versionBytesAfter(before, written) : 0)
+        return (written.present() ? Charges.ofRow(key) + KeyHistory.versionBytesAfter(before, written) : 0)
                 - (before != null && before.current().present() ? before.charge(key) : 0);
     }
 
@@ -263,7 +241,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             indexReserved(key, earlier, history);
             moveOwnership(key, before.session(), after.session());
             changes.add(new KeyChange(key, before, after));
-            charge += Table.charge(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
+            charge += Charges.ofRow(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
         }
         writes.clear();
         lastRevision = Revision.of(state.zxid(), changes, charge);
@@ -322,7 +300,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.SETTINGS,
+                Category.SETTINGS,
                 () -> keys.items((key, history, bytes) -> new Inventory.Item(
                                 key,
                                 history.current().revision(),

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Answers queries from a node's store, and turns an answer into the excerpt of the store that a client reads. */
+/** Answers queries from a node's store. */
 public final class ConfigViews {
     /** An answer ends with the revision that exceeds this charge. */
     private static final long CHANGES_BYTES = 1 << 20;
@@ -71,24 +71,4 @@ public final class ConfigViews {
         return new Answer(parts);
     }
 
-    /** Returns a store that has only the answer's versions and changes. */
-    public static ConfigView excerpt(Answer answer) {
-        PersistentMap<String, KeyHistory> keys = PersistentMap.empty();
-        for (int i = answer.parts().size() - 1; i >= 0; i--) {
-            if (answer.parts().get(i) instanceof View.KeyVersion next) {
-                keys = keys.put(next.key(), KeyHistory.after(keys.get(next.key()), next.version()));
-            }
-        }
-        Map<Long, List<ConfigView.KeyChange>> revisions = new TreeMap<>();
-        answer.all(View.KeyChanged.class)
-                .forEach(change -> revisions
-                        .computeIfAbsent(change.after().revision(), any -> new ArrayList<>())
-                        .add(new ConfigView.KeyChange(change.key(), change.before(), change.after())));
-        ChangeLog log = new ChangeLog();
-        revisions.forEach((zxid, changes) -> log.add(ConfigView.Revision.of(zxid, changes, 0)));
-        long revision = answer.first(View.WatchPosition.class)
-                .map(View.WatchPosition::revision)
-                .orElse(0L);
-        return new ConfigView(keys, log.view(), revision, 0);
-    }
 }

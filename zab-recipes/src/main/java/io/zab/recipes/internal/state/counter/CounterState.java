@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.counter;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.Checks;
@@ -13,25 +16,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated counters. A counter at 0 has no row. */
-public final class CounterState extends RecipeState<CounterState.Command> {
-    public sealed interface Command {
-        String name();
-
-        @Tag(1)
-        record Add(String name, long delta) implements Command {}
-
-        @Tag(2)
-        record CompareAndSet(String name, long expected, long value) implements Command {}
-    }
+public final class CounterState extends RecipeState<CounterCommand> {
 
     private final Table<String, Long> counters =
-            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Table.charge(name), (name, row) -> name);
+            new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Charges.ofRow(name), (name, row) -> name);
     private final List<Table<?, ?>> tables = List.of(counters);
 
     public CounterState(ReplicatedState state) {
-        super(state, 6, Codec.records(Command.class));
+        super(state, CounterCommand.class);
         // A counter has no index entries, and its charge is fixed by mount version 1.
-        state.addOverhead(counters, -Table.ROW_BYTES / 2);
+        state.addOverhead(counters, -Charges.ROW_BYTES / 2);
     }
 
     public long valueOf(String name) {
@@ -40,21 +34,21 @@ public final class CounterState extends RecipeState<CounterState.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
+    protected Object apply(CounterCommand command) {
         String name = command.name();
         long value = valueOf(name);
         Refusal refusal = Checks.first(
-                state.checkName(Kind.COUNTER, name), state.checkMemory(name, value == 0 ? Table.charge(name) : 0));
+                state.checkName(Kind.COUNTER, name), state.checkMemory(name, value == 0 ? Charges.ofRow(name) : 0));
         if (refusal != null) {
             return refusal;
         }
-        if (command instanceof Command.CompareAndSet swap) {
+        if (command instanceof CounterCommand.CompareAndSet swap) {
             if (value == swap.expected()) {
                 set(name, swap.value());
             }
             return value == swap.expected();
         }
-        long delta = ((Command.Add) command).delta();
+        long delta = ((CounterCommand.Add) command).delta();
         if (delta > 0 ? value > Long.MAX_VALUE - delta : value < Long.MIN_VALUE - delta) {
             return Refusal.limit(Kind.COUNTER.named(name) + " is " + value + ", and adding " + delta
                     + " would overflow. Reset it with compareAndSet");
@@ -84,7 +78,7 @@ public final class CounterState extends RecipeState<CounterState.Command> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.COUNTERS,
+                Category.COUNTERS,
                 () -> counters.items((name, value, bytes) -> new Inventory.Item(name, 0, bytes, true)),
                 (name, id) -> counters.remove(name) != null);
     }

@@ -1,11 +1,12 @@
 package io.zab.recipes.internal.state.job;
 
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.state.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class JobOwners {
         if (owner == null || !owner.isNamed() || (claimant.isNamed() ? claimant.isSameAs(owner) : knownSchedule)) {
             return null;
         }
-        return Refusal.conflict(JobState.named(job) + " belongs to " + owner.describe() + ", and " + claimant.describe()
+        return Refusal.conflict(JobRow.named(job) + " belongs to " + owner.describe() + ", and " + claimant.describe()
                 + " claims it too. Give the job another name, or set zab.namespace. If the application was renamed,"
                 + " set zab.former-application to " + Checks.quote(owner.name()));
     }

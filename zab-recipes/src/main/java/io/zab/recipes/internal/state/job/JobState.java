@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.state.job;
 
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.StatusView;
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
@@ -16,7 +20,7 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Inventory;
-import io.zab.recipes.internal.state.NameOrigins.Origin;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -57,7 +61,7 @@ public final class JobState extends RecipeState<JobCommand> {
             ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> charge(runner), (claim, row) -> row.name());
     /** The job of each revoked run, by the run's token, which is also the id of its timer. */
     private final Table<Long, String> revoked =
-            new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Table.charge(name));
+            new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Charges.ofRow(name));
 
     private final JobOwners owners = new JobOwners();
     private final List<Table<?, ?>> tables = List.of(jobs, runners, revoked, owners.rows, owners.origins);
@@ -68,7 +72,7 @@ public final class JobState extends RecipeState<JobCommand> {
     private @Nullable JobCommand timeCommand;
 
     public JobState(ReplicatedState state) {
-        super(state, 16, Codec.records(JobCommand.class));
+        super(state, JobCommand.class);
         state.reserveFor(jobs);
         state.reserveFor(runners);
         unlaunched = new UnlaunchedRuns(state, this);
@@ -81,23 +85,17 @@ public final class JobState extends RecipeState<JobCommand> {
 
     private static long charge(String name, JobRow job) {
         return JOB_BYTES
-                + Table.charge(name)
+                + Charges.ofRow(name)
                 + job.schedules().stream()
                         .mapToLong(schedule -> 2L * schedule.length())
                         .sum();
     }
 
     private static long charge(Runner runner) {
-        return Table.charge(runner.name()) + Table.charge(runner.schedule());
+        return Charges.ofRow(runner.name()) + Charges.ofRow(runner.schedule());
     }
 
-    public static String named(String name) {
-        return "job " + Checks.quote(name);
-    }
 
-    public static Refusal unknown(String name) {
-        return new Refusal(Refusal.Cause.NOT_FOUND, "there is no " + named(name) + ". Check the name");
-    }
 
     // ---- Queries
 
@@ -119,10 +117,10 @@ public final class JobState extends RecipeState<JobCommand> {
         return status(name, Namespace.NONE);
     }
 
-    /** Returns the status of the job with this full name, as it is named in the namespace. */
+    /** Returns the status of the job with this full name, as it is JobRow.named in the namespace. */
     public @Nullable JobStatus status(String name, Namespace namespace) {
         View.JobInfo info = info(name);
-        return info == null ? null : JobViews.status(info, namespace);
+        return info == null ? null : StatusView.of(info, namespace);
     }
 
     @Override
@@ -276,14 +274,14 @@ public final class JobState extends RecipeState<JobCommand> {
 
     /** Each change of a job sends a view to each of its runners. */
     private @Nullable Refusal checkRunnersOfClient(String name) {
-        if (!Clients.isClient(state.proposer())) {
+        if (!Peers.isClient(state.proposer())) {
             return null;
         }
         long own = runnersOf(name).stream().filter(state::mayUse).count();
         return own < RUNNERS_PER_CLIENT_MAX
                 ? null
                 : Refusal.limit(
-                        "this client has " + own + " runners of " + named(name) + ", which is the limit. Close some");
+                        "this client has " + own + " runners of " + JobRow.named(name) + ", which is the limit. Close some");
     }
 
     private static JobRow withSchedule(JobRow job, String schedule) {
@@ -432,7 +430,7 @@ public final class JobState extends RecipeState<JobCommand> {
             job = JobRow.NEW;
             Refusal refusal = action == JobCommand.Action.PAUSE
                     ? Checks.first(Checks.name("name", name), state.checkReserve(name, charge(name, job)))
-                    : unknown(name);
+                    : JobRow.unknown(name);
             if (refusal != null) {
                 return refusal;
             }
@@ -441,7 +439,7 @@ public final class JobState extends RecipeState<JobCommand> {
         switch (action) {
             case TRIGGER -> {
                 if (!deployed.containsKey(name)) {
-                    return new Refusal(Refusal.Cause.NOT_FOUND, "no node runs " + named(name) + ". Deploy it first");
+                    return new Refusal(Refusal.Cause.NOT_FOUND, "no node runs " + JobRow.named(name) + ". Deploy it first");
                 }
                 agenda = agenda.withTriggered(true);
             }
@@ -450,7 +448,7 @@ public final class JobState extends RecipeState<JobCommand> {
             case REMOVE -> {
                 if (deployed.containsKey(name)) {
                     return new Refusal(
-                            Refusal.Cause.IN_USE, "a node still runs " + named(name) + ". Close its runners first");
+                            Refusal.Cause.IN_USE, "a node still runs " + JobRow.named(name) + ". Close its runners first");
                 }
                 jobs.remove(name);
                 owners.remove(name);
@@ -565,7 +563,7 @@ public final class JobState extends RecipeState<JobCommand> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.JOBS,
+                Category.JOBS,
                 () -> jobs.items((name, job, bytes) -> new Inventory.Item(name, 0, bytes, false)),
                 (name, id) -> false);
     }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.job;
 
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.JobRow;
@@ -14,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Computes the jobs' views from a node's state, and presents them. */
+/** Computes the jobs' views from a node's state. */
 public final class JobViews {
     private JobViews() {}
 
@@ -31,7 +32,7 @@ public final class JobViews {
 
     public static Answer owner(JobState jobs, Query.JobOwner query) {
         String name = query.name();
-        NameOrigins.Origin origin = query.origin().orElse(null);
+        Origin origin = query.origin().orElse(null);
         Refusal refusal = jobs.checkOwner(name, query.schedule(), query.claimant(), origin);
         return refusal == null
                 ? Answer.NONE
@@ -46,8 +47,4 @@ public final class JobViews {
         return Answer.of(jobs.isInProgress(name, token) ? jobs.expiryNanos(name) : 0);
     }
 
-    public static JobStatus status(View.JobInfo info, Namespace namespace) {
-        return new StatusView(
-                namespace.local(info.name()), info.job(), info.scheduleInForce(), new TreeSet<>(info.nodes()));
-    }
 }

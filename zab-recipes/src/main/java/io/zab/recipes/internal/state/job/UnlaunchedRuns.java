@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.job;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
@@ -23,21 +25,9 @@ import org.jspecify.annotations.Nullable;
  * its last few runs that ended with their runners. The occurrence stays marked as started, and the next claim removes the
  * entry, so the task is still called at most once.
  */
-public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
+public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
     private static final int ENTRIES_MAX = 8;
 
-    public sealed interface Command {
-        /**
-         * States that this runner never launches a run with a token from {@code firstToken} to {@code lastToken}. It names
-         * a range because the process may not know whether its last start has won.
-         */
-        @Tag(1)
-        record GiveBack(String name, ClaimId runner, long firstToken, long lastToken) implements Command {}
-
-        /** Claims a run that was given back, or skips it. */
-        @Tag(2)
-        record Reclaim(ClaimId runner, long revision, long token, long time, boolean skip) implements Command {}
-    }
 
     private record Entry(JobRow.Run run, boolean givenBack) {}
 
@@ -46,11 +36,11 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
     private final Table<String, Row> rows = new Table<>(
             Codec.strings(),
             Codec.records(Row.class),
-            (name, row) -> row.entries().size() * Table.charge(name));
+            (name, row) -> row.entries().size() * Charges.ofRow(name));
     private final JobState jobs;
 
     UnlaunchedRuns(ReplicatedState state, JobState jobs) {
-        super(state, 48, Codec.records(Command.class));
+        super(state, UnlaunchedRunCommand.class);
         this.jobs = jobs;
     }
 
@@ -70,11 +60,11 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        return command instanceof Command.GiveBack back ? giveBack(back) : reclaim((Command.Reclaim) command);
+    protected Object apply(UnlaunchedRunCommand command) {
+        return command instanceof UnlaunchedRunCommand.GiveBack back ? giveBack(back) : reclaim((UnlaunchedRunCommand.Reclaim) command);
     }
 
-    private boolean giveBack(Command.GiveBack back) {
+    private boolean giveBack(UnlaunchedRunCommand.GiveBack back) {
         String name = back.name();
         JobRow job = jobs.job(name);
         if (job == null) {
@@ -100,14 +90,14 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRuns.Command> {
         return false;
     }
 
-    private boolean covers(Command.GiveBack back, JobRow.Run run) {
+    private boolean covers(UnlaunchedRunCommand.GiveBack back, JobRow.Run run) {
         return run.peer() == state.proposer()
                 && run.runner().equals(back.runner())
                 && back.firstToken() <= run.token()
                 && run.token() <= back.lastToken();
     }
 
-    private Object reclaim(Command.Reclaim reclaim) {
+    private Object reclaim(UnlaunchedRunCommand.Reclaim reclaim) {
         Refusal refusal = JobState.checkTime(reclaim.time());
         if (refusal != null) {
             return refusal;

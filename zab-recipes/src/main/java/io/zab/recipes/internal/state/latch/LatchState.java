@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.latch;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.collect.PersistentMap;
@@ -15,14 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated latches. A latch exists from its first participant on, and forgets its participants when it opens. */
-public final class LatchState extends RecipeState<LatchState.Command> {
-    public sealed interface Command {
-        @Tag(1)
-        record CountDown(String name, int count, String participant) implements Command {}
-
-        @Tag(2)
-        record Delete(String name) implements Command {}
-    }
+public final class LatchState extends RecipeState<LatchCommand> {
 
     private record Progress(int count, int arrived) {}
 
@@ -37,13 +33,13 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     private final Table<String, Progress> latches = new Table<>(
             Codec.strings(),
             Codec.records(Progress.class),
-            (name, progress) -> Table.charge(name),
+            (name, progress) -> Charges.ofRow(name),
             (name, row) -> name);
     /** The value is the zxid of the participant's count-down. */
     private final Table<Participant, Long> participants = new Table<>(
             Codec.records(Participant.class),
             Codec.longs(),
-            (participant, zxid) -> Table.charge(participant.latch() + participant.name()),
+            (participant, zxid) -> Charges.ofRow(participant.latch() + participant.name()),
             (participant, zxid) -> participant.latch());
 
     private final List<Table<?, ?>> tables = List.of(latches, participants);
@@ -51,7 +47,7 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     private long openedAt;
 
     public LatchState(ReplicatedState state) {
-        super(state, 7, Codec.records(Command.class));
+        super(state, LatchCommand.class);
     }
 
     /** Returns the latch that the last record opened; null if it opened none. */
@@ -79,10 +75,10 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        return command instanceof Command.Delete delete
+    protected Object apply(LatchCommand command) {
+        return command instanceof LatchCommand.Delete delete
                 ? delete(delete.name())
-                : countDown((Command.CountDown) command);
+                : countDown((LatchCommand.CountDown) command);
     }
 
     private Object delete(String name) {
@@ -94,7 +90,7 @@ public final class LatchState extends RecipeState<LatchState.Command> {
         return latches.remove(name) != null;
     }
 
-    private Object countDown(Command.CountDown countDown) {
+    private Object countDown(LatchCommand.CountDown countDown) {
         String name = countDown.name();
         Refusal refusal =
                 Checks.first(check(name, countDown.count()), Checks.name("participant", countDown.participant()));
@@ -107,7 +103,7 @@ public final class LatchState extends RecipeState<LatchState.Command> {
         if (arrived == countDown.count() || participants.get(participant) != null) {
             return true;
         }
-        refusal = state.checkMemory(name, Table.charge(name) + Table.charge(name + participant.name()));
+        refusal = state.checkMemory(name, Charges.ofRow(name) + Charges.ofRow(name + participant.name()));
         if (refusal != null) {
             return refusal;
         }
@@ -143,7 +139,7 @@ public final class LatchState extends RecipeState<LatchState.Command> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.LATCHES,
+                Category.LATCHES,
                 () -> latches.items((name, progress, bytes) -> {
                     // The lengths of the participants' names are left out.
                     int rows = progress.arrived() < progress.count() ? 1 + progress.arrived() : 1;

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.lock;
 
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.Checks;
@@ -22,35 +25,26 @@ import java.util.Objects;
  * invalidates the hold when it applies the revocation. Every renewal that it completes before that began before the
  * revocation was applied anywhere, so the lease runs out before the timer fires.
  */
-public final class LockExtension extends RecipeState<LockExtension.Command> {
-    public sealed interface Command {
-        /** Revokes the holds with this token. The result tells whether there is one. */
-        @Tag(1)
-        record Revoke(Kind kind, String name, long token) implements Command {}
-
-        /** Enters an election with a payload. */
-        @Tag(2)
-        record Campaign(ClaimId claim, String name, byte[] payload) implements Command {}
-    }
+public final class LockExtension extends RecipeState<LockCommand> {
 
     /** Like a lock, an election with a payload up to this size works in a namespace that has reached its quota. */
     private static final int SMALL_PAYLOAD_BYTES = 1024;
 
     private final LockState locks;
     private final Table<Long, ClaimId> revoked =
-            new Table<>(Codec.longs(), ClaimId.CODEC, (order, claim) -> Table.ROW_BYTES);
+            new Table<>(Codec.longs(), ClaimId.CODEC, (order, claim) -> Charges.ROW_BYTES);
     private final Table<Long, byte[]> payloads =
             new Table<>(Codec.longs(), Codec.bytes(), (order, payload) -> charge(payload));
     private final List<Table<?, ?>> tables = List.of(revoked, payloads);
 
     LockExtension(ReplicatedState state, LockState locks) {
-        super(state, 18, Codec.records(Command.class));
+        super(state, LockCommand.class);
         state.reserveFor(payloads);
         this.locks = locks;
     }
 
     private static long charge(byte[] payload) {
-        return (long) Table.ROW_BYTES + payload.length;
+        return (long) Charges.ROW_BYTES + payload.length;
     }
 
     boolean isRevoked(LockState.Request request) {
@@ -63,11 +57,11 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        return command instanceof Command.Revoke revoke ? revoke(revoke) : campaign((Command.Campaign) command);
+    protected Object apply(LockCommand command) {
+        return command instanceof LockCommand.Revoke revoke ? revoke(revoke) : campaign((LockCommand.Campaign) command);
     }
 
-    private Object revoke(Command.Revoke revoke) {
+    private Object revoke(LockCommand.Revoke revoke) {
         Refusal refusal = state.checkName(revoke.kind(), revoke.name());
         if (refusal != null) {
             return refusal;
@@ -92,8 +86,8 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
         return lease + lease / 4;
     }
 
-    private Object campaign(Command.Campaign campaign) {
-        long bytes = charge(campaign.payload()) + 2 * Table.charge(campaign.name());
+    private Object campaign(LockCommand.Campaign campaign) {
+        long bytes = charge(campaign.payload()) + 2 * Charges.ofRow(campaign.name());
         long quotaBytes = campaign.payload().length > SMALL_PAYLOAD_BYTES ? bytes : 0;
         Refusal refusal = Checks.first(
                 Checks.value(campaign.payload()),
@@ -103,7 +97,7 @@ public final class LockExtension extends RecipeState<LockExtension.Command> {
             return refusal;
         }
         Object result =
-                locks.apply(new LockState.Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
+                locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
         if (!(result instanceof Refusal)) {
             payloads.put(state.zxid(), campaign.payload());
             state.usage().add(campaign.name(), charge(campaign.payload()));

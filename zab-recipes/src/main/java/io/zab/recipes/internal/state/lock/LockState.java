@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.lock;
 
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.election.LeaderInfo;
@@ -32,9 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of locks, read-write locks, semaphores and elections. Each is a capacity and a queue of weighted
  * requests, and exists only while it has a request.
  */
-public final class LockState extends RecipeState<LockState.Acquire> {
-    /** @param queues false for a single attempt */
-    public record Acquire(ClaimId claim, Kind kind, String name, int capacity, int weight, boolean queues) {}
+public final class LockState extends RecipeState<Acquire> {
 
     /**
      * @param order the zxid of the request
@@ -59,7 +60,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
     private final Table<ClaimId, Request> requests = new Table<>(
             ClaimId.CODEC,
             new RequestCodec(),
-            (claim, request) -> 2 * Table.charge(request.name()),
+            (claim, request) -> 2 * Charges.ofRow(request.name()),
             (claim, row) -> row.name());
     private final List<Table<?, ?>> tables = List.of(requests);
     private final Map<String, Resource> resources = new HashMap<>();
@@ -72,7 +73,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
     public volatile @Nullable LockClient local;
 
     public LockState(ReplicatedState state) {
-        super(state, 2, Codec.records(Acquire.class));
+        super(state, Acquire.class);
         state.reserveFor(requests);
         extension = new LockExtension(state, this);
     }
@@ -310,6 +311,6 @@ public final class LockState extends RecipeState<LockState.Acquire> {
 
     @Override
     protected Inventory inventory() {
-        return Inventory.ofClaims(Inventory.Category.LOCKS, requests, Request::name);
+        return Inventory.ofClaims(Category.LOCKS, requests, Request::name);
     }
 }

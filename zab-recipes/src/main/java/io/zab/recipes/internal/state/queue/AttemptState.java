@@ -51,7 +51,7 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     private final Map<Long, String> isolatingSessions = new HashMap<>();
 
     AttemptState(ReplicatedState state, QueueState queues) {
-        super(state, 35, Codec.records(AttemptCommand.class));
+        super(state, AttemptCommand.class);
         this.queues = queues;
     }
 

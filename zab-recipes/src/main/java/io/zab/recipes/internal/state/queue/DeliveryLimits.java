@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
@@ -19,18 +20,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The client records that it begins such a delivery before it hands the message over. So every delivery that the
  * application saw counts as an attempt, and a lease that ends before that record does not.
  */
-public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
-    /** The least time that a client has to begin a delivery. With less, it might never get a message. */
-    public static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
 
-    public sealed interface Command {
-        @Tag(1)
-        record Take(QueueCommand.Take take, boolean byConsumer) implements Command {}
-
-        /** Makes the delivery count, and starts its lease again. */
-        @Tag(2)
-        record Begin(QueueCommand.Extend lease) implements Command {}
-    }
 
     private record Row(boolean begun) {}
 
@@ -38,18 +29,18 @@ public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
     private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
 
     DeliveryLimits(ReplicatedState state, QueueState queues) {
-        super(state, 67, Codec.records(Command.class));
+        super(state, DeliveryCommand.class);
         this.queues = queues;
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Command.Take take) {
+    protected Object apply(DeliveryCommand command) {
+        if (command instanceof DeliveryCommand.Take take) {
             return queues.inherits(take.take().bounds())
                     ? takeInheriting(take.take(), take.byConsumer())
                     : take(take.take(), take.byConsumer(), true);
         }
-        QueueCommand.Extend lease = ((Command.Begin) command).lease();
+        QueueCommand.Extend lease = ((DeliveryCommand.Begin) command).lease();
         Object result = queues.apply(lease);
         Message message = queues.messages().get(lease.id());
         if (result.equals(true) && message != null && covers(message)) {
@@ -62,7 +53,7 @@ public final class DeliveryLimits extends RecipeState<DeliveryLimits.Command> {
     private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
         QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
         boolean limited = bounds.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
-        long leaseNanos = limited && !byConsumer ? Math.max(take.leaseNanos(), BEGIN_NANOS) : take.leaseNanos();
+        long leaseNanos = limited && !byConsumer ? Math.max(take.leaseNanos(), DeliveryCommand.BEGIN_NANOS) : take.leaseNanos();
         return take(
                 new QueueCommand.Take(take.claim(), take.queue(), bounds, leaseNanos, take.queues()),
                 byConsumer,

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
@@ -27,18 +29,18 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     private final Table<Long, OfferKey> keys = new Table<>(
             Codec.longs(),
             Codec.records(OfferKey.class),
-            (id, row) -> charge(row.queue(), row.key()),
+            (id, row) -> Charges.ofOfferKey(row.queue(), row.key()),
             (id, row) -> row.queue());
     /** The takes whose maxAttempts differs from the one that their queue was created with. */
     private final Table<ClaimId, Long> attemptLimits =
-            new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Table.ROW_BYTES / 2);
+            new Table<>(ClaimId.CODEC, Codec.longs(), (claim, limit) -> Charges.ROW_BYTES / 2);
 
     private final List<Table<?, ?>> tables = List.of(keys, attemptLimits);
     /** Message ids by queue and key. */
     private final Map<String, Map<String, Long>> ids = new HashMap<>();
 
     KeysAndAttemptLimits(ReplicatedState state, QueueState queues) {
-        super(state, 19, Codec.records(OwnBoundsCommand.class));
+        super(state, OwnBoundsCommand.class);
         this.queues = queues;
     }
 
@@ -47,13 +49,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         return ids.getOrDefault(queue, Map.of());
     }
 
-    public static long charge(String queue, String key) {
-        return Table.charge(queue) + 2L * key.length();
-    }
 
-    public static @Nullable Refusal checkKey(String key, long retentionNanos) {
-        return Checks.first(Checks.name("key", key), Checks.delay("key retention", retentionNanos));
-    }
 
     @Override
     protected RecipeState<?> extension() {
@@ -80,7 +76,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         if (first != null) {
             return first;
         }
-        Refusal refusal = checkKey(keyed.key(), keyed.retentionNanos());
+        Refusal refusal = OwnBoundsCommand.checkKey(keyed.key(), keyed.retentionNanos());
         if (refusal != null) {
             return refusal;
         }
@@ -89,7 +85,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
             return Refusal.limit(Kind.QUEUE.named(queue) + " remembers " + known.size() + " offer keys, and maxKeys is "
                     + keyed.maxKeys() + ". Try again later, raise maxKeys, or shorten the key retention");
         }
-        Object result = queues.offer(keyed.offer(), false, charge(queue, keyed.key()));
+        Object result = queues.offer(keyed.offer(), false, Charges.ofOfferKey(queue, keyed.key()));
         if (result instanceof Long id) {
             OfferKey row = new OfferKey(queue, keyed.key(), keyed.retentionNanos());
             keys.put(id, row);
@@ -149,7 +145,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.OFFER_KEYS,
+                Category.OFFER_KEYS,
                 () -> {
                     var queued = queues.messages();
                     return keys.items(

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
@@ -11,11 +13,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** When messages were offered, and when and where they died, by the leader's clock. A part of mount version 4. */
-public final class MessageHistory extends RecipeState<MessageHistory.Fail> {
+public final class MessageHistory extends RecipeState<FailWithFrames> {
     private static final long RESOLUTION_MILLIS = 1_000;
 
-    /** A failed attempt, with the stack frames that the message keeps if it becomes a dead letter. */
-    public record Fail(AttemptCommand.Fail fail, List<String> frames) {}
 
     /** @param frames one per line; empty if they are unknown or the memory was full */
     public record Death(long time, String frames) {}
@@ -34,14 +34,14 @@ public final class MessageHistory extends RecipeState<MessageHistory.Fail> {
             (id, death) -> 2L * death.frames().length());
 
     MessageHistory(ReplicatedState state, QueueState queues) {
-        super(state, 91, Codec.records(Fail.class));
-        state.addOverhead(offerTimes, Table.ROW_BYTES / 4);
-        state.addOverhead(deaths, Table.ROW_BYTES / 2);
+        super(state, FailWithFrames.class);
+        state.addOverhead(offerTimes, Charges.ROW_BYTES / 4);
+        state.addOverhead(deaths, Charges.ROW_BYTES / 2);
         this.queues = queues;
     }
 
     @Override
-    protected Object apply(Fail command) {
+    protected Object apply(FailWithFrames command) {
         Object result = queues.attempts.apply(command.fail());
         long id = command.fail().nack().id();
         Death death = deaths.get(id);

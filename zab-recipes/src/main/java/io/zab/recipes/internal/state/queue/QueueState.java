@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Checks;
@@ -46,7 +50,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
         void onDied(long id, Message leased, String cause);
     }
 
-    public static final String CRASHED = "Its consumer crashed or was cut off";
 
     public final AttemptState attempts;
     public final TimedOffers timedOffers;
@@ -56,17 +59,17 @@ public final class QueueState extends RecipeState<QueueCommand> {
     private final KeysAndAttemptLimits extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues = new Table<>(
-            Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name), (name, row) -> name);
+            Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Charges.ofRow(name), (name, row) -> name);
 
     private final Table<Long, Message> messages = new Table<>(
             Codec.longs(),
             Codec.records(Message.class),
-            (id, message) -> Table.charge(message.queue()) + message.value().length,
+            (id, message) -> Charges.ofRow(message.queue()) + message.value().length,
             (id, row) -> row.queue());
     private final Table<ClaimId, Taker> takers = new Table<>(
             ClaimId.CODEC,
             Codec.records(Taker.class),
-            (claim, taker) -> Table.charge(taker.queue()),
+            (claim, taker) -> Charges.ofRow(taker.queue()),
             (claim, row) -> row.queue());
     private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
     private final Map<String, QueueIndex> indexes = new HashMap<>();
@@ -74,14 +77,14 @@ public final class QueueState extends RecipeState<QueueCommand> {
     private Set<String> changed = new LinkedHashSet<>();
 
     public QueueState(ReplicatedState state, DeathListener deaths) {
-        super(state, 3, Codec.records(QueueCommand.class));
+        super(state, QueueCommand.class);
         extension = new KeysAndAttemptLimits(state, this);
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
         history = new MessageHistory(state, this);
         this.deaths = deaths;
-        state.addOverhead(queues, Table.ROW_BYTES);
+        state.addOverhead(queues, Charges.ROW_BYTES);
     }
 
     @Override
@@ -89,10 +92,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return extension;
     }
 
-    /** Encodes a record of mount version 2. Any thread. */
-    public byte[] encodeWithOwnBounds(OwnBoundsCommand command) {
-        return extension.encode(command);
-    }
 
     // ---- Queries
 
@@ -186,7 +185,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
                 Checks.value(offer.value()),
                 Checks.delay("delay", offer.delayNanos()),
                 checkCapacity(offer),
-                state.checkMemory(offer.queue(), 2 * Table.charge(offer.queue()) + offer.value().length + keyBytes));
+                state.checkMemory(offer.queue(), 2 * Charges.ofRow(offer.queue()) + offer.value().length + keyBytes));
         if (refusal != null) {
             return refusal;
         }
@@ -202,7 +201,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     }
 
     boolean inherits(Bounds named) {
-        return Clients.isClient(state.proposer()) && named.equals(Bounds.INHERITED);
+        return Peers.isClient(state.proposer()) && named.equals(Bounds.INHERITED);
     }
 
     Bounds inheritedBounds(String queue) {
@@ -370,7 +369,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Ends a lease whose consumer died or was cut off. Before mount version 3 that is a failure. */
     void crashAttempt(long id) {
         if (!attempts.isActive()) {
-            failAttempt(id, 0, CRASHED);
+            failAttempt(id, 0, AttemptCommand.CRASHED);
             return;
         }
         Message message = messages.require(id);
@@ -386,7 +385,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         setStatus(id, dies ? Status.DEAD : Status.READY);
         attempts.onCrashed(id, limited && message.attempts() + 1 == limit);
         if (dies) {
-            onDied(id, message, limited ? CRASHED : CRASHED + " " + attempts.crashes(id) + " times");
+            onDied(id, message, limited ? AttemptCommand.CRASHED : AttemptCommand.CRASHED + " " + attempts.crashes(id) + " times");
         }
     }
 
@@ -532,7 +531,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.MESSAGES,
+                Category.MESSAGES,
                 () -> messages.items((id, message, bytes) ->
                         new Inventory.Item(message.queue(), id, bytes, message.status() != Status.LEASED)),
                 (queue, id) -> cancel(queue, id) || ifDead(queue, id, () -> replace(id, null)));

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.Message;
@@ -13,35 +15,24 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** The messages that are delayed until a wall-clock time, in Unix milliseconds. A part of mount version 3. */
-public final class TimedOffers extends RecipeState<TimedOffers.Command> {
+public final class TimedOffers extends RecipeState<TimedOfferCommand> {
     /** Keeps the apply thread from spending long on one record. */
     private static final int RELEASES_PER_RECORD = 4096;
 
-    public sealed interface Command {
-        @Tag(1)
-        record Offer(QueueCommand.Offer offer, long time) implements Command {}
-
-        @Tag(2)
-        record KeyedOffer(OwnBoundsCommand.KeyedOffer offer, long time) implements Command {}
-
-        /** The voters' clocks have reached this time. */
-        @Tag(3)
-        record Release(long time) implements Command {}
-    }
 
     private record Due(long time, long id) {}
 
     private final QueueState queues;
     /** By message id. */
     private final Table<Long, Long> times =
-            new Table<>(Codec.longs(), Codec.longs(), (id, time) -> Table.ROW_BYTES / 2);
+            new Table<>(Codec.longs(), Codec.longs(), (id, time) -> Charges.ROW_BYTES / 2);
 
     private final List<Table<?, ?>> tables = List.of(times);
     private final TreeSet<Due> pending =
             new TreeSet<>(Comparator.comparingLong(Due::time).thenComparingLong(Due::id));
 
     TimedOffers(ReplicatedState state, QueueState queues) {
-        super(state, 51, Codec.records(Command.class));
+        super(state, TimedOfferCommand.class);
         this.queues = queues;
     }
 
@@ -56,13 +47,13 @@ public final class TimedOffers extends RecipeState<TimedOffers.Command> {
     }
 
     @Override
-    protected Object apply(Command command) {
-        if (command instanceof Command.Offer timed) {
+    protected Object apply(TimedOfferCommand command) {
+        if (command instanceof TimedOfferCommand.Offer timed) {
             return holdUntil(timed.time(), queues.offer(timed.offer(), false, 0));
-        } else if (command instanceof Command.KeyedOffer timed) {
+        } else if (command instanceof TimedOfferCommand.KeyedOffer timed) {
             return holdUntil(timed.time(), queues.extension().apply(timed.offer()));
         }
-        long time = ((Command.Release) command).time();
+        long time = ((TimedOfferCommand.Release) command).time();
         for (int i = 0; i < RELEASES_PER_RECORD && !pending.isEmpty() && nextTime() <= time; i++) {
             long id = pending.first().id();
             forget(id);

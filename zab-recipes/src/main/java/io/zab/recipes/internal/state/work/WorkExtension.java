@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.state.work;
 
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.format.Checks;
@@ -24,16 +26,7 @@ import org.jspecify.annotations.Nullable;
  * with that name is granted the item. An unowned item is granted to no other worker while its home is awaited. Names
  * only steer placement: an item still changes its owner only after a release or the end of a session.
  */
-public final class WorkExtension extends RecipeState<WorkExtension.Command> {
-    public sealed interface Command {
-        /** Adds a worker with a name. The group keeps its items for {@code graceNanos} after it has left. */
-        @Tag(1)
-        record JoinAs(WorkCommand.Join join, String worker, long graceNanos) implements Command {}
-
-        /** Ends the grace period of an absent worker, and takes it from the present workers with this name. */
-        @Tag(2)
-        record Retire(String group, String worker) implements Command {}
-    }
+public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
 
     record Name(String group, String worker) {}
 
@@ -48,7 +41,7 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
             new Table<>(Codec.longs(), Codec.records(Name.class), (order, name) -> charge(name));
     /** By item id. */
     private final Table<Long, String> homes =
-            new Table<>(Codec.longs(), Codec.strings(), (item, worker) -> Table.charge(worker));
+            new Table<>(Codec.longs(), Codec.strings(), (item, worker) -> Charges.ofRow(worker));
 
     private final List<Table<?, ?>> tables = List.of(named, absences, homes);
     /** By order. No map is empty. */
@@ -57,13 +50,13 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
     private final Map<Name, Long> absenceByName = new HashMap<>();
 
     WorkExtension(ReplicatedState state, WorkState work) {
-        super(state, 21, Codec.records(Command.class));
+        super(state, NamedWorkerCommand.class);
         state.reserveFor(named);
         this.work = work;
     }
 
     private static long charge(Name name) {
-        return Table.charge(name.group()) + 2L * name.worker().length();
+        return Charges.ofRow(name.group()) + 2L * name.worker().length();
     }
 
     // ---- Queries
@@ -119,17 +112,17 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
     // ---- Changes
 
     @Override
-    protected Object apply(Command command) {
-        return command instanceof Command.JoinAs joinAs ? join(joinAs) : retire((Command.Retire) command);
+    protected Object apply(NamedWorkerCommand command) {
+        return command instanceof NamedWorkerCommand.JoinAs joinAs ? join(joinAs) : retire((NamedWorkerCommand.Retire) command);
     }
 
-    private Object join(Command.JoinAs command) {
+    private Object join(NamedWorkerCommand.JoinAs command) {
         WorkCommand.Join join = command.join();
         Name name = new Name(join.group(), command.worker());
         Refusal refusal = Checks.first(
                 Checks.name("worker name", command.worker()),
                 Checks.delay("grace period", command.graceNanos()),
-                state.checkReserve(join.group(), charge(name) + 2 * Table.charge(join.group())));
+                state.checkReserve(join.group(), charge(name) + 2 * Charges.ofRow(join.group())));
         Object result = refusal != null ? refusal : work.apply(join);
         if (!(result instanceof Refusal)) {
             Named row = new Named(name, command.graceNanos(), state.zxid());
@@ -140,7 +133,7 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
         return result;
     }
 
-    private Object retire(Command.Retire retire) {
+    private Object retire(NamedWorkerCommand.Retire retire) {
         Refusal refusal = Checks.first(
                 state.checkName(Kind.WORK_GROUP, retire.group()), Checks.name("worker name", retire.worker()));
         if (refusal != null) {

@@ -1,5 +1,8 @@
 package io.zab.recipes.internal.state.work;
 
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.OwnerChange;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
@@ -31,24 +34,21 @@ import org.jspecify.annotations.Nullable;
  * worker only when its owner releases it, or when the owner's session ends.
  */
 public final class WorkState extends RecipeState<WorkCommand> {
-    public static final int WEIGHT_MAX = 1_000_000;
     public static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A worker. Its key is the same in each session of its process. */
     public record Member(String group, long key, int capacity, int load, boolean draining) {}
 
-    /** An item that a worker has gained, lost or must stop. */
-    public record OwnerChange(ClaimId owner, String item) {}
 
     private final Table<String, Settings> groups = new Table<>(
             Codec.strings(),
             Codec.records(Settings.class),
-            (name, settings) -> Table.charge(name),
+            (name, settings) -> Charges.ofRow(name),
             (name, row) -> name);
     private final Table<ClaimId, Member> workers = new Table<>(
             ClaimId.CODEC,
             Codec.records(Member.class),
-            (claim, worker) -> Table.charge(worker.group()),
+            (claim, worker) -> Charges.ofRow(worker.group()),
             (claim, row) -> row.group());
     private final Table<Long, Item> items = new Table<>(
             Codec.longs(),
@@ -69,9 +69,9 @@ public final class WorkState extends RecipeState<WorkCommand> {
     private final WorkExtension names;
 
     public WorkState(ReplicatedState state) {
-        super(state, 5, Codec.records(WorkCommand.class));
+        super(state, WorkCommand.class);
         state.reserveFor(workers);
-        state.addOverhead(groups, Table.ROW_BYTES);
+        state.addOverhead(groups, Charges.ROW_BYTES);
         names = new WorkExtension(state, this);
     }
 
@@ -81,7 +81,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     }
 
     private static long charge(String group, String item) {
-        return Table.charge(group) + Table.charge(item);
+        return Charges.ofRow(group) + Charges.ofRow(item);
     }
 
     // ---- Queries
@@ -204,7 +204,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
                 state.checkName(Kind.WORK_GROUP, put.group()),
                 checkSettings(put.group(), put.settings()),
                 Checks.name("item", put.item()),
-                Checks.range("the weight", put.weight(), 1, WEIGHT_MAX),
+                Checks.range("the weight", put.weight(), 1, WorkCommand.WEIGHT_MAX),
                 id == 0 ? checkCapacity(put) : null);
         if (refusal != null) {
             return refusal;
@@ -236,7 +236,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         return index != null && index.items.size() >= Limits.GROUP_ITEMS
                 ? Refusal.limit(Kind.WORK_GROUP.named(put.group()) + " has " + Limits.GROUP_ITEMS
                         + " items, which is the limit. Remove items, or use another group")
-                : state.checkMemory(put.group(), Table.charge(put.group()) + charge(put.group(), put.item()));
+                : state.checkMemory(put.group(), Charges.ofRow(put.group()) + charge(put.group(), put.item()));
     }
 
     private @Nullable Refusal checkSettings(String group, Settings settings) {
@@ -255,7 +255,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         Refusal refusal = Checks.first(
                 state.checkClaim(join.claim(), Kind.WORK_GROUP, join.group()),
                 checkSettings(join.group(), join.settings()),
-                Checks.range("the capacity", join.capacity(), 1, WEIGHT_MAX),
+                Checks.range("the capacity", join.capacity(), 1, WorkCommand.WEIGHT_MAX),
                 Checks.range("the load", join.load(), 0, Integer.MAX_VALUE));
         if (refusal != null) {
             return refusal;
@@ -479,7 +479,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     @Override
     protected Inventory inventory() {
         return new Inventory(
-                Inventory.Category.WORK_ITEMS,
+                Category.WORK_ITEMS,
                 () -> items.items((id, item, bytes) -> new Inventory.Item(item.group(), id, bytes, !item.removed())),
                 (group, id) -> {
                     Item item = items.get(id);

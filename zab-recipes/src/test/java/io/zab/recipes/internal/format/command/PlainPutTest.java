@@ -19,10 +19,10 @@ class PlainPutTest {
         for (String key : List.of("k", "größe/😀", "k".repeat(512))) {
             for (byte[] value : List.of(new byte[0], new byte[] {1, -2}, new byte[70_000])) {
                 byte[] derived =
-                        store.encode(new ConfigCommand.Commit(0, List.of(new Operation.Put(key, value, false))));
+                        Records.encode(new ConfigCommand.Commit(0, List.of(new Operation.Put(key, value, false))));
 
                 assertThat(PlainPut.encode(key, value)).isEqualTo(derived);
-                assertThat(store.encode(PlainPut.decode(derived))).isEqualTo(derived);
+                assertThat(Records.encode(PlainPut.decode(derived))).isEqualTo(derived);
             }
         }
     }
@@ -40,8 +40,8 @@ class PlainPutTest {
                 record[at] = (byte) value;
                 ConfigCommand decoded = PlainPut.decode(record);
                 if (decoded != null) {
-                    assertThat(store.encode(decoded))
-                            .isEqualTo(store.encode(derived.decode(Arrays.copyOfRange(record, 1, record.length))));
+                    assertThat(Records.encode(decoded))
+                            .isEqualTo(Records.encode(derived.decode(Arrays.copyOfRange(record, 1, record.length))));
                 }
             }
         }

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.Category;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -37,9 +39,9 @@ class PurgeTest {
                 .orElseThrow();
     }
 
-    private Object delete(Inventory.Category category, String name, long id) {
-        var command = new Deletions.Delete(category, List.of(new Deletions.Target(name, id)));
-        return cluster.await(zab.client().submit(null, zab.client().state().deletions(), command, count -> count));
+    private Object delete(Category category, String name, long id) {
+        var command = new DeleteBatch(category, List.of(new DeleteBatch.Target(name, id)));
+        return cluster.await(zab.client().submit(null, command, count -> count));
     }
 
     @Test
@@ -57,7 +59,7 @@ class PurgeTest {
         assertThat(preview).containsEntry("count", 3L).containsEntry("inUse", 1L);
         assertThat(cluster.await(purge.run(zab.client(), (Long) preview.get("seen"))))
                 .isEqualTo(3);
-        assertThat(delete(Inventory.Category.MESSAGES, "mails", leased.id())).isEqualTo(0L);
+        assertThat(delete(Category.MESSAGES, "mails", leased.id())).isEqualTo(0L);
         assertThat(cluster.await(leased.ack())).isTrue();
         assertThat(take().value()).isEqualTo("newer");
     }
@@ -68,7 +70,7 @@ class PurgeTest {
         long listed = cluster.await(zab.config().get("key")).orElseThrow().revision();
         cluster.await(zab.config().put("key", new byte[2]));
 
-        assertThat(delete(Inventory.Category.SETTINGS, "key", listed)).isEqualTo(0L);
+        assertThat(delete(Category.SETTINGS, "key", listed)).isEqualTo(0L);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +47,7 @@ class ClientLimitsTest {
     private Object openSession(ScriptedClient from, long nonce) {
         return send(
                 from,
-                state.sessions().encode(new Sessions.Command.Open(nonce, ScriptedCluster.LEASE.toNanos(), false)));
+                Records.encode(new SessionCommand.Open(nonce, ScriptedCluster.LEASE.toNanos(), false)));
     }
 
     @Test
@@ -58,7 +62,7 @@ class ClientLimitsTest {
     private Object join(ScriptedClient from, String job, long request) {
         cluster.await(from.zab.lock("lock" + request).acquire());
         ClaimId runner = new ClaimId(from.zab.client().session().id(), 1000 + request);
-        return send(from, node.jobState().encode(new JobCommand.Join(runner, job, "daily")));
+        return send(from, Records.encode(new JobCommand.Join(runner, job, "daily")));
     }
 
     @Test
@@ -95,7 +99,7 @@ class ClientLimitsTest {
     @Test
     void largeElectionPayloadsStayWithinTheQuota() throws Exception {
         cluster.await(
-                node.client().submit(null, state.budget(), new Budget.Command.SetQuota("shop", 11_500), any -> any));
+                node.client().submit(null, new BudgetCommand.SetQuota("shop", 11_500), any -> any));
         Hold large = cluster.await(campaign("shop:a", 10_000));
         assertThatThrownBy(() -> cluster.await(campaign("shop:b", 2000))).hasMessageContaining("its quota");
         Hold small = cluster.await(campaign("shop:b", 1024));
@@ -138,8 +142,8 @@ class ClientLimitsTest {
     }
 
     private Object attach(String key, long generation, String namespace) {
-        var attach = new Clients.Command.Attach(key, generation, List.of(namespace));
-        return cluster.await(node.client().submit(null, state.clients(), attach, any -> any));
+        var attach = new ClientCommand.Attach(key, generation, List.of(namespace));
+        return cluster.await(node.client().submit(null, attach, any -> any));
     }
 
     @Test

@@ -1,5 +1,11 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,31 +72,20 @@ class GatewayTest {
         return cluster.await(outcome);
     }
 
-    /** Returns every command type with its part. */
-    @SuppressWarnings("unchecked")
-    private Map<Class<?>, RecipeState<Object>> commandTypes() throws ReflectiveOperationException {
-        var parts = ReplicatedState.class.getDeclaredMethod("parts");
-        parts.setAccessible(true);
-        Map<Class<?>, RecipeState<Object>> types = new LinkedHashMap<>();
-        for (RecipeState<Object> part :
-                (List<RecipeState<Object>>) parts.invoke(node.client().state())) {
-            var family =
-                    (Class<?>) ((ParameterizedType) part.getClass().getGenericSuperclass()).getActualTypeArguments()[0];
-            Samples.recordsOf(family).forEach(type -> types.put(type, part));
-        }
-        return types;
-    }
+    private static List<Class<?>> commandTypes() {
+return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recordsOf(family).stream()).toList();
+}
 
     @Test
     void onlyCommandsOfNodesOperatorsAndOlderVersionsHaveNoRule() throws Exception {
-        assertThat(commandTypes().keySet().stream()
+        assertThat(commandTypes().stream()
                         .filter(type -> !CommandRules.hasRule(type))
                         .map(Class::getSimpleName))
                 .containsExactlyInAnyOrder(
-                        ("Tick Suspect Refute ReleaseGone Offer Take Plan AskTime ReportTime Command Release Announce"
-                                        + " SetBudget SetQuota ReportHeap ForgetHeap Attach Forward Detach DetachAll Forget Delete")
+                        ("Tick Suspect Refute ReleaseGone Offer Take Plan AskTime ReportTime UpgradeCommand Release Announce"
+                                        + " SetBudget SetQuota ReportHeap ForgetHeap Attach Forward Detach DetachAll Forget DeleteBatch")
                                 .split(" "));
-        assertThat(send(node.client().state().sessions().encode(new Sessions.Command.Suspect(0))))
+        assertThat(send(Records.encode(new SessionCommand.Suspect(0))))
                 .isInstanceOf(Refusal.class);
     }
 
@@ -117,10 +112,9 @@ class GatewayTest {
         Delivery<String> delivery = cluster.await(mail.take(HOUR, HOUR)).orElseThrow();
         SessionHold hold = (SessionHold) cluster.await(node.lock("mail:l").acquire());
 
-        assertThat(send(node.queueState().encode(new QueueCommand.Ack(delivery.id(), delivery.token()))))
+        assertThat(send(Records.encode(new QueueCommand.Ack(delivery.id(), delivery.token()))))
                 .isEqualTo(false);
-        assertThat(send(node.configState()
-                        .encode(new ConfigCommand.Commit(
+        assertThat(send(Records.encode(new ConfigCommand.Commit(
                                 0, List.of(new ConfigCommand.Operation.IfHeld(hold.claim(), 0, hold.token()))))))
                 .isEqualTo(false);
         assertThat(delivery.isValid()).isTrue();
@@ -158,12 +152,12 @@ class GatewayTest {
     @Test
     void exceedingAWindowClosesOnlyThatConnection() {
         ScriptedClient other = cluster.connect(2, "any");
-        byte[] add = node.counterState().encode(new CounterState.Command.Add("shop:c", 1));
+        byte[] add = Records.encode(new CounterCommand.Add("shop:c", 1));
         List<Function<Long, Frame>> floods = List.of(
                 number -> new Frame.Ask(number, true, new Query.UsedBytes()),
                 number -> new Frame.Command(1000 + number, 0, add));
         for (Function<Long, Frame> flood : floods) {
-            for (long number = 1; number <= Clients.WINDOW + 1; number++) {
+            for (long number = 1; number <= ClientCommand.WINDOW + 1; number++) {
                 assertThat(shop.wire.down().isClosed()).isFalse();
                 shop.wire.up().receiver.onFrame(Frames.encode(flood.apply(number)));
             }
@@ -178,7 +172,7 @@ class GatewayTest {
         WorkQueue<String> queue = shop.zab.queue("shop:q", Codec.strings(), QueueOptions.defaults());
         cluster.await(queue.offer("a", 0, HOUR));
         cluster.await(node.client()
-                .submit(null, node.client().state().budget(), new Budget.Command.SetQuota("shop", 0), any -> any));
+                .submit(null, new BudgetCommand.SetQuota("shop", 0), any -> any));
         var takes =
                 IntStream.range(0, 300).mapToObj(any -> queue.take(HOUR, HOUR)).toList();
         cluster.run();
@@ -244,11 +238,11 @@ class GatewayTest {
                                     .get(type);
             return choices == null ? null : choices.get(random.nextInt(choices.size()));
         };
-        var commands = List.copyOf(commandTypes().entrySet());
+        var commands = commandTypes();
         int accepted = 0;
         for (int round = 0; round < 2000; round++) {
             var command = commands.get(random.nextInt(commands.size()));
-            accepted += send(command.getValue().encode(Samples.of(command.getKey(), "", chooser))) instanceof Refusal
+            accepted += send(Records.encode((Command) Samples.of(command, "", chooser))) instanceof Refusal
                     ? 0
                     : 1;
             Query query = (Query) Samples.of(Query.class, "", chooser);

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.job;
 
+import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.MountHost;
@@ -34,7 +35,7 @@ class JobStateTest {
         CompletableFuture<Object> applied = new CompletableFuture<>();
         cluster.node(1)
                 .propose(
-                        state.encode(command),
+                        Records.encode(command),
                         MountHost.Lane.DIRECT,
                         RecipeHost.NEVER,
                         (result, failure) -> applied.complete(result));

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.work;
 
+import io.zab.recipes.internal.format.command.WorkCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.internal.format.ClaimId;
@@ -205,8 +206,8 @@ class PlannerTest {
 
     @Test
     void handlesExtremeWeightsCapacitiesAndLoads() {
-        host(1, WorkState.WEIGHT_MAX, 1).outsideLoad = Integer.MAX_VALUE;
-        host(WorkState.WEIGHT_MAX);
+        host(1, WorkCommand.WEIGHT_MAX, 1).outsideLoad = Integer.MAX_VALUE;
+        host(WorkCommand.WEIGHT_MAX);
         assertThat(describePlan()).containsExactly("1000000 to 2", "1 to 2");
     }
 
