@@ -164,7 +164,7 @@ class SessionTest {
     @Test
     void tickOfAnEarlierEpochDoesNotMoveTheClock() {
         cluster.elect(2);
-        Timers timers = cluster.zab(1).client().state().timers();
+        Timers timers = cluster.node(1).recipes.state().timers();
         cluster.node(1)
                 .propose(
                         Records.encode(new Tick(1, 1_000_000, 0)),
@@ -190,8 +190,8 @@ class SessionTest {
         cluster.run();
 
         cluster.node(2).connected = false;
-        cluster.zab(1).client().onNotLeading();
-        cluster.zab(1).client().onLeading(1);
+        cluster.node(1).recipes.onNotLeading();
+        cluster.node(1).recipes.onLeading(1);
         Duration untilGranted = cluster.advanceUntil(next);
         assertThat(hold.isValid()).isFalse();
         assertThat(untilGranted).isGreaterThanOrEqualTo(EXPIRY);
@@ -304,7 +304,7 @@ class SessionTest {
     void refusedConnectionEndsOnlySessionsThatOptedInAndWereOpenBeforeIt() {
         cluster.await(acquire(2));
         CompletableFuture<Hold> notOptedIn = acquire(3);
-        cluster.zab(1).client().onPeerGone(2, Long.MAX_VALUE);
+        cluster.node(1).recipes.onPeerGone(2, Long.MAX_VALUE);
         cluster.run();
         assertThat(notOptedIn).isNotDone();
 
@@ -313,10 +313,10 @@ class SessionTest {
         CompletableFuture<Hold> next = fast.zab(2).lock("a").acquire();
         fast.run();
         fast.node(1).connected = false;
-        fast.zab(2).client().onPeerGone(1, 0);
+        fast.node(2).recipes.onPeerGone(1, 0);
         fast.elect(2);
         assertThat(next).isNotDone();
-        fast.zab(3).client().onPeerGone(1, hold.token());
+        fast.node(3).recipes.onPeerGone(1, hold.token());
         fast.elect(3);
         assertThat(next).as("released by the dead leader's successor").isCompleted();
     }

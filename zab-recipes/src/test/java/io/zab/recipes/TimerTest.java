@@ -71,7 +71,7 @@ class TimerTest {
         offer(DELAY);
         cluster.advance(Duration.ofMillis(15_700));
 
-        cluster.zab(1).client().onNotLeading();
+        cluster.node(1).recipes.onNotLeading();
         cluster.restart(2);
         cluster.elect(3);
         cluster.elect(2);
@@ -131,7 +131,7 @@ class TimerTest {
     private List<Integer> countFiredPerRecord() {
         List<Integer> fired = new ArrayList<>();
         RecipeClient client = cluster.zab(3).client();
-        QueueState queues = cluster.zab(3).queueState();
+        QueueState queues = cluster.node(3).recipes.parts().queues();
         client.observe(new StateListener() {
             private int before;
 

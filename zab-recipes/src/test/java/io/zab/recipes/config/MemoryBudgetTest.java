@@ -120,7 +120,7 @@ class MemoryBudgetTest {
         cluster.node(2).catchUpBySnapshot();
 
         assertThat(cluster.usedBytes()).isZero();
-        assertThat(cluster.zab(2).client().state().usedBytes()).isZero();
+        assertThat(cluster.node(2).recipes.state().usedBytes()).isZero();
     }
 
     private void fillBesideAnItem(int version) {

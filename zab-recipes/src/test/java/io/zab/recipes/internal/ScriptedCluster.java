@@ -1,5 +1,6 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -87,7 +88,8 @@ public final class ScriptedCluster {
     private long processes;
 
     public final class Node implements RecipeHost {
-        public final Engine zab = new Engine(this);
+        public final RecipeNode recipes = new RecipeNode(this);
+public final Engine zab = recipes.engine();
         /** False: it neither sends nor receives. */
         public boolean connected = true;
         /** True: it sends, but applies nothing. */
@@ -137,7 +139,7 @@ public final class ScriptedCluster {
 
         public Gateway gateway() {
             if (gateway == null) {
-                gateway = new Gateway(zab, () -> clusterId, tokens::get);
+                gateway = new Gateway(recipes, () -> clusterId, tokens::get);
             }
             return gateway;
         }
@@ -278,7 +280,7 @@ public final class ScriptedCluster {
                 complete(reads.remove().request(), Zxid.NONE, null);
             } else if (!stalled && applied < log.size()) {
                 Committed next = log.get(applied++);
-                Object result = zab.client().apply(next.request().record(), next.transaction());
+                Object result = recipes.apply(next.request().record(), next.transaction());
                 if (equals(next.proposer())) {
                     complete(next.request(), result, null);
                 }
@@ -313,7 +315,7 @@ public final class ScriptedCluster {
         /** Ends a stall by restoring the leader's snapshot, so that the results of its own commands are lost. */
         public void catchUpBySnapshot() throws IOException {
             Node source = node(leader);
-            zab.client().restore(new DataInputStream(new ByteArrayInputStream(source.snapshot())));
+            recipes.restore(new DataInputStream(new ByteArrayInputStream(source.snapshot())));
             List<Committed> skipped = List.copyOf(log.subList(applied, source.applied));
             applied = source.applied;
             skipped.stream()
@@ -331,7 +333,7 @@ public final class ScriptedCluster {
 
         public byte[] snapshot() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            zab.client().snapshot().writeTo(new DataOutputStream(bytes));
+            recipes.snapshot().writeTo(new DataOutputStream(bytes));
             return bytes.toByteArray();
         }
     }
@@ -401,20 +403,20 @@ public final class ScriptedCluster {
             node(id).ownClient.host.start();
         }
         if (leader != 0) {
-            node(leader).zab.client().onFollowerSync(id);
+            node(leader).recipes.onFollowerSync(id);
         }
     }
 
     /** Starts a new epoch. The old leader learns of it only if it is connected. */
     public void elect(int id) {
         if (leader != 0 && node(leader).connected) {
-            node(leader).zab.client().onNotLeading();
+            node(leader).recipes.onNotLeading();
         }
         run();
         leader = id;
         epoch++;
         counter = 0;
-        node(id).zab.client().onLeading(epoch);
+        node(id).recipes.onLeading(epoch);
         run();
     }
 
@@ -477,6 +479,6 @@ public final class ScriptedCluster {
     }
 
     public long usedBytes() {
-        return node(leader).zab.client().state().usedBytes();
+        return node(leader).recipes.state().usedBytes();
     }
 }

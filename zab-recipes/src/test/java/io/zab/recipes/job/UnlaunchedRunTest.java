@@ -111,10 +111,10 @@ class UnlaunchedRunTest {
         mixed.node(2).stalled = false;
         old.advanceTo(41);
         assertThat(old.seconds()).containsExactly(40L);
-        assertThat(mixed.zab(1).client().state().version()).isEqualTo(2);
+        assertThat(mixed.node(1).recipes.state().version()).isEqualTo(2);
 
         mixed.completeUpgrade();
 
-        assertThat(mixed.zab(2).client().state().version()).isGreaterThanOrEqualTo(3);
+        assertThat(mixed.node(2).recipes.state().version()).isGreaterThanOrEqualTo(3);
     }
 }

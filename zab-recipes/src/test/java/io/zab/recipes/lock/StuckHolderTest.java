@@ -42,7 +42,7 @@ class StuckHolderTest {
         assertThat(cluster.advanceUntil(stuck.lost())).isZero();
         assertThat(cluster.await(lock(1).holders()))
                 .containsExactly(new Holder(cluster.peer(2), stuck.token(), 1, true, true));
-        assertThat(cluster.node(1).zab.client().state().isHeld(((SessionHold) stuck).claim(), 0, stuck.token()))
+        assertThat(cluster.node(1).recipes.state().isHeld(((SessionHold) stuck).claim(), 0, stuck.token()))
                 .isFalse();
         assertThat(cluster.advanceUntil(overlap)).isEqualTo(SECOND);
         assertThat(overlap).isCompletedWithValue(false);

@@ -290,7 +290,7 @@ class CrashScenarioTest {
         runHandlers();
 
         assertThat(dead("a")).extracting(DeadLetter::cause).containsExactly("", "");
-        assertThat(cluster.node(1).zab.client().state().version()).isEqualTo(2);
+        assertThat(cluster.node(1).recipes.state().version()).isEqualTo(2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.format.Refusal;
@@ -81,7 +82,7 @@ final class BudgetWorkload implements RecipeWorkload {
             Heap heap = run.reference().state().budget().heaps().get((long) node.id());
             boolean matters = heap != null
                     || node.heapBytes / 8 < run.reference().state().budget().configured();
-            boolean unready = node.server().client().heap().outOfServiceReason().isPresent();
+            boolean unready = RecipeNode.of(node.server()).heap().outOfServiceReason().isPresent();
             if (unready
                     ? !Heap.TOO_SMALL.equals(heap)
                     : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {

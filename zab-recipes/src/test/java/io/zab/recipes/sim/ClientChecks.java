@@ -55,7 +55,7 @@ final class ClientChecks {
         }
         expected.forEach((id, history) -> {
             if (run.reference().state().clients().nodeOf(id) != 0) {
-                history.put(entry.zxid(), ClientViews.expected(run.reference().engine, id));
+                history.put(entry.zxid(), ClientViews.expected(run.reference().node, id));
             }
         });
         if (!(command instanceof ClientCommand.Forward forward)

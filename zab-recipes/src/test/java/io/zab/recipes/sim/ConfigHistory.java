@@ -49,7 +49,7 @@ final class ConfigHistory {
     }
 
     void afterRecord(LogEntry entry) {
-        ConfigStore config = run.reference().engine.config();
+        ConfigStore config = run.reference().node.engine().config();
         Map<String, Row> store = rows(keys.stream()
                 .flatMap(key -> config.getLocal(key).join().stream())
                 .toList());

@@ -202,7 +202,7 @@ final class JobWorkload implements RecipeWorkload {
 
     @Override
     public void afterRecord(LogEntry entry) {
-        JobRow job = run.reference().engine.jobState().job(NAME);
+        JobRow job = run.reference().node.parts().jobs().job(NAME);
         if (job != null) {
             progress.afterRecord(entry, job);
         }
@@ -226,7 +226,7 @@ final class JobWorkload implements RecipeWorkload {
         run.wallClocks.correctAll();
         settling = true;
         runners.keySet().removeIf(node -> !node.isOpen());
-        JobStatus status = run.reference().engine.jobState().status(NAME);
+        JobStatus status = run.reference().node.parts().jobs().status(NAME);
         String owed = progress.owedThrough(onTimeToken);
         if (onTimeToken != 0 && owed == null) {
             List.copyOf(runners.keySet()).forEach(this::undeploy);

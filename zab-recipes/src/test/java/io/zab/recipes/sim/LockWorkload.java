@@ -220,7 +220,7 @@ final class LockWorkload implements RecipeWorkload {
     public void afterRecord(LogEntry entry) {
         var state = run.reference().state();
         long now = state.version() >= 3 ? state.leaderTimeMillis() : 0;
-        for (var row : run.reference().engine.lockState().requests()) {
+        for (var row : run.reference().node.parts().locks().requests()) {
             run.check(
                     row.value().token() != entry.zxid() || row.value().grantedAt() == now,
                     "GrantTime",
@@ -228,7 +228,7 @@ final class LockWorkload implements RecipeWorkload {
                     row.value(),
                     now);
         }
-        LockState locks = run.reference().engine.lockState();
+        LockState locks = run.reference().node.parts().locks();
         Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);
         if (acquire != null) {
             requests.put(acquire.claim(), null);
@@ -288,7 +288,7 @@ final class LockWorkload implements RecipeWorkload {
     /** Every handle is released in the end, so a request that remains has no live handle. */
     @Override
     public String settle() {
-        Optional<LeaderInfo> leader = run.reference().engine.lockState().leaderOf(ELECTION.name());
+        Optional<LeaderInfo> leader = run.reference().node.parts().locks().leaderOf(ELECTION.name());
         for (SimNode node : run.openNodes()) {
             if (!leaders.getOrDefault(node, leader).equals(leader)) {
                 return "the listener on " + node + " has " + leaders.get(node) + " instead of " + leader;

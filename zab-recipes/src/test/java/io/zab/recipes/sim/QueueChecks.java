@@ -113,7 +113,7 @@ final class QueueChecks {
     }
 
     void afterRecord(LogEntry entry) {
-        PersistentMap<Long, Message> after = run.reference().engine.queueState().messages();
+        PersistentMap<Long, Message> after = run.reference().node.parts().queues().messages();
         QueueCommand command = unwrap(entry);
         OwnBoundsCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
         if (extended != null) {
@@ -152,7 +152,7 @@ final class QueueChecks {
             }
         }
         attempts.checkIsolation(after);
-        MessageTables tables = MessageTables.of(run.reference().engine.queueState());
+        MessageTables tables = MessageTables.of(run.reference().node.parts().queues());
         run.check(
                 Math.max(tables.offerTimes().size(), tables.deaths().size()) <= after.size(),
                 "NoLeakedHistory",

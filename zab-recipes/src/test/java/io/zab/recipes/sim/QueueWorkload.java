@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.node.console.Purge;
@@ -96,7 +97,7 @@ final class QueueWorkload implements RecipeWorkload {
         run.expect(
                 node,
                 Purge.of("messages", NAME, "")
-                        .run(node.zab().client(), run.reference().state().zxid()),
+                        .run(node.server(), run.reference().state().zxid()),
                 count -> {});
     }
 
@@ -199,7 +200,7 @@ final class QueueWorkload implements RecipeWorkload {
     /** Every remaining message must reach a consumer's handler or be a dead letter. */
     @Override
     public String settle() {
-        int left = run.reference().engine.queueState().messages().size();
+        int left = run.reference().node.parts().queues().messages().size();
         if (left == 0) {
             run.openNodes().stream()
                     .filter(draining::containsKey)

@@ -173,7 +173,7 @@ final class RecipeRun implements Workload {
     }
 
     private boolean missesAFollower(SimNode node) {
-        return node.server().client().isLeading()
+        return node.server().isLeading()
                 && openNodes().stream().anyMatch(other -> !other.equals(node) && !node.isReachable(other.id()));
     }
 
@@ -258,7 +258,7 @@ final class RecipeRun implements Workload {
     @Override
     public void end() {
         workloads.forEach(RecipeWorkload::checkHistory);
-        long expected = SimNode.snapshotHash(reference.engine);
+        long expected = SimNode.snapshotHash(reference.node);
         for (SimNode node : openNodes()) {
             check(
                     SimNode.snapshotHash(node.server()) == expected,

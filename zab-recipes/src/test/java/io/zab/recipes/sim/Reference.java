@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.MountHost;
 import io.zab.Transaction;
 import io.zab.concurrent.StageExecutor;
@@ -13,19 +14,19 @@ import java.util.Map;
 
 /** An engine that applies every record once, in log order. It has no session and never restores a snapshot. */
 final class Reference implements RecipeHost {
-    final Engine engine = new Engine(this);
+    final RecipeNode node = new RecipeNode(this);
     private final Map<Long, Object> results = new HashMap<>();
 
     Reference(Settings settings) {
-        engine.client().start(settings);
+        node.client().start(settings);
     }
 
     ReplicatedState state() {
-        return engine.client().state();
+        return node.state();
     }
 
     LogEntry apply(byte[] record, Transaction transaction) {
-        Object result = engine.client().apply(record, transaction);
+        Object result = node.apply(record, transaction);
         results.put(transaction.zxid().value(), result);
         return new LogEntry(transaction.zxid().value(), transaction.proposer().value(), record, result);
     }

@@ -58,7 +58,7 @@ final class RollingRestart {
         run.rethrow();
         run.check(control.now() < deadline, "ComesToRest", "the delay of the rolling restart did not end");
         PersistentMap<Long, Message> messages =
-                run.reference().engine.queueState().messages();
+                run.reference().node.parts().queues().messages();
         if (message == 0) {
             offer(messages);
         } else if (!fired) {
@@ -133,7 +133,7 @@ final class RollingRestart {
 
     private SimNode leader() {
         return run.openNodes().stream()
-                .filter(node -> node.server().client().isLeading())
+                .filter(node -> node.server().isLeading())
                 .findFirst()
                 .orElse(null);
     }

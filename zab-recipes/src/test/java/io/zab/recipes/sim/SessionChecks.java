@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.process.ProcessKind;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Tick;
@@ -61,7 +62,7 @@ final class SessionChecks {
             private void noteOwner() {
                 Lease lease = client.session().usableLease();
                 if (lease != null && owners.putIfAbsent(lease.session(), new Owner(node, lease)) == null) {
-                    if (!client.isRemote()) {
+                    if (client.host().kind() == ProcessKind.NODE) {
                         node.leaseBound.onLease(lease);
                     }
                     run.note(node.id(), "has session", new Zxid(lease.session()).toString());

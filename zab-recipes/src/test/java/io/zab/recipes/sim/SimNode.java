@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
@@ -45,7 +46,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     private final RecipeRun run;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private ProcessHost host;
-    private Engine engine;
+    private RecipeNode recipes;
     private RecipeClient client;
     private Gateway gateway;
     private RemoteHost remote;
@@ -60,15 +61,14 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     /** Returns the recipes that the application uses. */
     Engine zab() {
-        return remote == null ? engine : remote.engine();
+        return remote == null ? recipes.engine() : remote.engine();
     }
 
     Gateway gateway() {
         return gateway;
     }
 
-    Engine server() {
-        return engine;
+    RecipeNode server() { return recipes;
     }
 
     int id() {
@@ -100,7 +100,7 @@ final class SimNode implements ProcessClient, RecipeHost {
         byte[] record = new byte[payload.remaining() - Long.BYTES];
         payload.get(payload.position() + Long.BYTES, record);
         Object expected = run.resultOf(record, transaction);
-        lastResult = client.apply(record, transaction);
+        lastResult = recipes.apply(record, transaction);
         run.check(
                 lastResult.equals(expected),
                 "SameResults",
@@ -114,26 +114,26 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     @Override
     public Snapshot snapshot() {
-        return client.snapshot();
+        return recipes.snapshot();
     }
 
     @Override
     public void restore(DataInputStream in) throws IOException {
-        run.count(client.state().zxid() == 0 ? Activity.RESTORES : Activity.CATCH_UPS);
-        client.restore(in);
+        run.count(recipes.state().zxid() == 0 ? Activity.RESTORES : Activity.CATCH_UPS);
+        recipes.restore(in);
     }
 
     @Override
     public long digest(Zxid at) {
         return at.counter() % DIGEST_EVERY == 0
-                ? snapshotHash(engine)
-                : client.state().usedBytes();
+                ? snapshotHash(recipes)
+                : recipes.state().usedBytes();
     }
 
     /** The digest that real replicas compare, so a false alarm fails the run. */
-    static long snapshotHash(Engine engine) {
+    static long snapshotHash(RecipeNode node) {
         try {
-            return StateHash.of(engine.client().snapshot(), () -> {});
+            return StateHash.of(node.snapshot(), () -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -144,12 +144,12 @@ final class SimNode implements ProcessClient, RecipeHost {
     @Override
     public void start(ProcessHost started) {
         host = started;
-        engine = new Engine(this);
-        client = engine.client();
+        recipes = new RecipeNode(this);
+        client = recipes.client();
         client.start(run.settings(host.peer()));
-        new InstanceReporter(client, () -> "host", "test").start();
+        new InstanceReporter(recipes, () -> "host", "test").start();
         if (run.hasClients()) {
-            gateway = new Gateway(engine, () -> "simulated", token -> SimClient.RIGHTS);
+            gateway = new Gateway(recipes, () -> "simulated", token -> SimClient.RIGHTS);
             if (!run.oneIn(4)) {
                 remote = new SimClient(run, this, run.settings(host.peer())).host;
                 remote.start();
@@ -160,22 +160,22 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     @Override
     public void onLeading(long epoch) {
-        post(() -> client.onLeading(epoch));
+        post(() -> recipes.onLeading(epoch));
     }
 
     @Override
     public void onNotLeading() {
-        post(client::onNotLeading);
+        post(recipes::onNotLeading);
     }
 
     @Override
     public void onFollowerSync(int peer) {
-        post(() -> client.onFollowerSync(peer));
+        post(() -> recipes.onFollowerSync(peer));
     }
 
     void onPeerGone(int peer) {
-        long applied = client.state().zxid();
-        post(() -> client.onPeerGone(peer, applied));
+        long applied = recipes.state().zxid();
+        post(() -> recipes.onPeerGone(peer, applied));
     }
 
     @Override
@@ -201,7 +201,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     }
 
     private void locked(Runnable action) {
-        synchronized (engine.client()) {
+        synchronized (client) {
             action.run();
         }
     }
@@ -249,7 +249,7 @@ final class SimNode implements ProcessClient, RecipeHost {
                 deadline.toNanos(),
                 () -> {
                     leaseBound.onRead(began);
-                    locked(() -> completion.complete(new Zxid(client.state().zxid()), null));
+                    locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null));
                 },
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
     }

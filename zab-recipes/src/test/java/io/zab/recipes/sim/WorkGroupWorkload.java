@@ -161,7 +161,7 @@ final class WorkGroupWorkload implements RecipeWorkload {
 
     @Override
     public void afterRecord(LogEntry entry) {
-        PersistentMap<Long, Item> after = run.reference().engine.workState().items();
+        PersistentMap<Long, Item> after = run.reference().node.parts().work().items();
         for (PersistentMap.Node<Long, Item> row : before) {
             Item old = row.value();
             Item item = after.get(row.key());
@@ -177,7 +177,7 @@ final class WorkGroupWorkload implements RecipeWorkload {
 
     /** An item that a named worker left behind goes to no other name before the grace period has passed. */
     private void checkGracePeriod(long id, Item old, Item item) {
-        WorkExtension state = run.reference().engine.workState().extension();
+        WorkExtension state = run.reference().node.parts().work().extension();
         if (item == null) {
             kept.remove(id);
         } else if (!item.owner().isNone()) {

@@ -188,7 +188,7 @@ class NamedWorkerTest extends ScriptedGroup {
         SessionHold kept = (SessionHold) ledger.hold(three.items().iterator().next());
         SessionHold other = (SessionHold) ledger.hold(one.items().iterator().next());
         stop(3, Stop.DRAIN);
-        WorkState work = cluster.node(1).zab.workState();
+        WorkState work = cluster.node(1).recipes.parts().work();
         byte[] plan = Records.encode(
                 new WorkCommand.Plan(List.of(new WorkCommand.Move(kept.item(), kept.token(), other.claim()))));
         cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (result, failure) -> {});
@@ -208,7 +208,7 @@ class NamedWorkerTest extends ScriptedGroup {
         cluster.await(group(1).remove("a"));
         advanceMillis(21_000);
         assertThat(cluster.usedBytes()).isEqualTo(idle);
-        assertThat(cluster.node(1).zab.workState().indexes()).isEmpty();
+        assertThat(cluster.node(1).recipes.parts().work().indexes()).isEmpty();
     }
 
     @Test

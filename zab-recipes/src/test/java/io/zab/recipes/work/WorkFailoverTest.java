@@ -27,9 +27,7 @@ class WorkFailoverTest extends ScriptedGroup {
     }
 
     private void reportGone(int node, int to) {
-        cluster.zab(to)
-                .client()
-                .onPeerGone(node, cluster.node(to).zab.client().state().zxid());
+        cluster.node(to).recipes.onPeerGone(node, cluster.node(to).recipes.state().zxid());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -151,7 +152,7 @@ class NodeCommand extends ServingCommand {
                 NodeRuntime runtime = new NodeRuntime(network.build())) {
             runtime.listen(address, security);
             KvStore store = new KvStore();
-            HeapMonitor heap = Engine.of(zab).client().heap();
+            HeapMonitor heap = RecipeNode.of(zab).heap();
             heap.shareWithStore(store::stateBytes);
             KvLimit limit = new KvLimit(store, heap::storeLimit);
             NodeEvents events = events(values.integer(Key.ID).orElse(null));

@@ -1,5 +1,6 @@
 package io.zab.embedded.internal.client;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Link;
@@ -57,7 +58,7 @@ public final class ClientPort implements AutoCloseable {
             throws IOException {
         this.tokens = tokens;
         this.gateway = new Gateway(
-                Engine.of(recipes),
+                RecipeNode.of(recipes),
                 () -> node.admin().clusterId(),
                 token -> tokens.get().clientRightsOf(token));
         this.port = new FramePort(address, tls, PENDING_MAX, new Acceptor());

@@ -12,15 +12,15 @@ import org.slf4j.LoggerFactory;
 public final class DeadLetterLog implements QueueState.DeathListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
-    private final RecipeClient client;
+    private final RecipeNode node;
 
-    public DeadLetterLog(RecipeClient client) {
-        this.client = client;
+    DeadLetterLog(RecipeNode node) {
+        this.node = node;
     }
 
     @Override
     public void onDied(long id, Message leased, String cause) {
-        if (client.isLeading() || leased.taker().session() == client.session().id()) {
+        if (node.isLeading() || leased.taker().session() == node.client().session().id()) {
             LOG.warn(
                     "Message {} of {} is a dead letter after attempt {}. Redrive or discard it. Cause: {}",
                     id,

@@ -37,6 +37,7 @@ public final class HeapMonitor implements StateListener {
     /** The store's size is reported in steps of this part of the capacity, and the store may always take one step. */
     static final int STORE_STEPS = 32;
 
+    
     private final RecipeClient client;
     private final ReplicatedState state;
     private final HeapCapacity capacity;
@@ -51,11 +52,9 @@ public final class HeapMonitor implements StateListener {
     private long warnAt;
     private long warnedBytes;
 
-    public HeapMonitor(RecipeClient client, ReplicatedState state) {
-        this.client = client;
-        this.state = state;
+    HeapMonitor(RecipeNode node) { this.client = node.client(); this.state = node.state();
         this.capacity = new HeapCapacity(client, state);
-        this.reports = new HeapReports(client, state.budget());
+        this.reports = new HeapReports(node);
     }
 
     private Heap own() {
@@ -79,7 +78,7 @@ public final class HeapMonitor implements StateListener {
     }
 
     /** Returns whether the heap can hold a full snapshot beside the current state. */
-    public boolean holdsTwoStates() {
+    boolean holdsTwoStates() {
         return footprint < capacity.bytes() / 8
                 || footprint + Math.max(footprint, state.budget().configured()) <= own().free();
     }
@@ -110,7 +109,7 @@ public final class HeapMonitor implements StateListener {
     }
 
     /** Warns before a snapshot is read, because the node may not survive that. The caller need not hold the monitor. */
-    public void beforeRestore(long incomingBytes) {
+    void beforeRestore(long incomingBytes) {
         synchronized (client) {
             warnIfNearlyFull(incomingBytes, 0);
         }

@@ -28,15 +28,15 @@ final class HeapReports {
     /** How long a small voter's heap counts while the voter is down. It must outlast a restart. */
     private static final long ABSENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private final RecipeClient client;
+    private final RecipeNode node;
+private final RecipeClient client;
     private final Budget budget;
     private final Map<Integer, Long> absentSince = new HashMap<>();
     private volatile Verdict verdict = Verdict.UNKNOWN;
     private boolean proposing;
 
-    HeapReports(RecipeClient client, Budget budget) {
-        this.client = client;
-        this.budget = budget;
+    HeapReports(RecipeNode node) { this.node = node; this.client = node.client();
+        this.budget = node.state().budget();
     }
 
     /** Returns what this node has decided about its own heap as a voter. Any thread. */
@@ -70,7 +70,7 @@ final class HeapReports {
         } else {
             verdict = Verdict.UNKNOWN;
         }
-        if (client.isLeading()) {
+        if (node.isLeading()) {
             forgetAbsent(self, voters);
         } else {
             absentSince.clear();

@@ -22,6 +22,7 @@ public final class InstanceReporter implements StateListener {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NODE_ID_MAX = 65_535;
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final Instances instances;
     private final Supplier<String> host;
@@ -30,9 +31,10 @@ public final class InstanceReporter implements StateListener {
     private int checkedVersion;
     private boolean sending;
 
-    public InstanceReporter(RecipeClient client, Supplier<String> host, String version) {
-        this.client = client;
-        this.instances = client.state().instances();
+    public InstanceReporter(RecipeNode node, Supplier<String> host, String version) {
+        this.node = node;
+this.client = node.client();
+        this.instances = node.state().instances();
         this.host = host;
         this.version = version;
     }
@@ -49,8 +51,8 @@ public final class InstanceReporter implements StateListener {
 
     @Override
     public void afterRecord() {
-        if (checkedVersion != client.state().version()) {
-            checkedVersion = client.state().version();
+        if (checkedVersion != node.state().version()) {
+            checkedVersion = node.state().version();
             sendNext();
         }
     }
@@ -65,13 +67,13 @@ public final class InstanceReporter implements StateListener {
 
     private void findAbsentNodes() {
         Map<Integer, Long> absent = new TreeMap<>();
-        if (client.isLeading()) {
+        if (node.isLeading()) {
             for (var row : instances.byPeer()) {
                 int peer = row.key().intValue();
                 if (peer <= NODE_ID_MAX
                         && peer != client.settings().self().value()
                         && !client.host().isReachable(peer)
-                        && client.state()
+                        && node.state()
                                 .sessions()
                                 .matching(session -> session.peer() == peer)
                                 .isEmpty()) {
@@ -120,7 +122,7 @@ public final class InstanceReporter implements StateListener {
             return own;
         }
         // The leader keeps the row of an earlier process with this id, because the id is still reachable.
-        if (!listed && stored != null && client.state().sessions().of(self).isEmpty()) {
+        if (!listed && stored != null && node.state().sessions().of(self).isEmpty()) {
             return new InstanceCommand.Forget(self);
         }
         // A lease gives the nodes time to find a new leader.
@@ -129,7 +131,7 @@ public final class InstanceReporter implements StateListener {
                 .filter(absent -> absent.getValue() <= limit
                         && instances.of(absent.getKey()) != null
                         && !client.host().isReachable(absent.getKey())
-                        && client.isLeading())
+                        && node.isLeading())
                 .map(absent -> new InstanceCommand.Forget(absent.getKey()))
                 .findFirst()
                 .orElse(null);

@@ -76,6 +76,7 @@ public final class LeaderDuties {
         }
     }
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final Map<Integer, Gone> gone = new TreeMap<>();
     private @Nullable Term term;
@@ -87,15 +88,16 @@ public final class LeaderDuties {
     /** The offset that this node ticks with. It is fixed for {@link #ledEpoch}: rebasing could fire a timer early. */
     private long offset;
 
-    public LeaderDuties(RecipeClient client) {
-        this.client = client;
+    LeaderDuties(RecipeNode node) {
+        this.node = node;
+this.client = node.client();
     }
 
-    public boolean isLeading() {
+    boolean isLeading() {
         return term != null;
     }
 
-    public void begin(long epoch) {
+    void begin(long epoch) {
         if (epoch != ledEpoch) {
             ledEpoch = epoch;
             offset = knownOffset;
@@ -111,7 +113,7 @@ public final class LeaderDuties {
         scheduleTick();
     }
 
-    public void end() {
+    void end() {
         term = null;
     }
 
@@ -119,8 +121,8 @@ public final class LeaderDuties {
         return some.equals(term);
     }
 
-    public void afterChange(boolean restored) {
-        Timers timers = client.state().timers();
+    void afterChange(boolean restored) {
+        Timers timers = node.state().timers();
         if (restored || timers.lastTick() != lastTick) {
             lastTick = timers.lastTick();
             long shown = timers.time() - client.scheduler().now();
@@ -143,11 +145,11 @@ public final class LeaderDuties {
 
     /** Activates the newest version while all voters are up, so that its first use needs only a quorum. */
     private void upgrade(Term current) {
-        if (client.state().version() == Records.VERSION || current.upgrading) {
+        if (node.state().version() == Records.VERSION || current.upgrading) {
             return;
         }
         long now = client.scheduler().now();
-        byte[] upgrade = client.state().upgradeRecord(client.host().activeVersion());
+        byte[] upgrade = node.state().upgradeRecord(client.host().activeVersion());
         if (upgrade != null) {
             current.upgrading = true;
             propose(upgrade, (result, failure) -> current.upgrading = false);
@@ -161,7 +163,7 @@ public final class LeaderDuties {
 
     /** Returns the local time of the next tick; {@link Long#MAX_VALUE} if no timer needs one. */
     private long tickDue(Term current) {
-        long due = client.state().timers().nextDue();
+        long due = node.state().timers().nextDue();
         if (due == Long.MAX_VALUE) {
             return due;
         }
@@ -202,9 +204,9 @@ public final class LeaderDuties {
             current.ticking = true;
             current.tickedAt = now;
             current.tickedSinceSync = true;
-            Timers timers = client.state().timers();
+            Timers timers = node.state().timers();
             Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
-            boolean partial = tick.seen() < client.state().zxid();
+            boolean partial = tick.seen() < node.state().zxid();
             propose(Records.encode(tick), (result, failure) -> {
                 current.ticking = false;
                 if (partial) {
@@ -224,7 +226,7 @@ public final class LeaderDuties {
      * may be stalled, and then it cannot propose until it has caught up, not even to replace a session whose lease has
      * run out.
      */
-    public void onFollowerSync(int peer) {
+    void onFollowerSync(int peer) {
         if (term != null) {
             term.syncedAt = client.scheduler().now();
             term.tickedSinceSync = false;
@@ -239,7 +241,7 @@ public final class LeaderDuties {
         }
     }
 
-    public void onPeerGone(int peer, long appliedZxid) {
+    void onPeerGone(int peer, long appliedZxid) {
         long lifetime =
                 GONE_TIMEOUTS * client.settings().timeouts().followerTimeout().toNanos();
         gone.put(
@@ -260,8 +262,8 @@ public final class LeaderDuties {
         releaseGone(current);
         int self = client.settings().self().value();
         Set<Integer> watched = new TreeSet<>();
-        for (Session session : client.state().sessions().matching(each -> !each.isSuspected())) {
-            watched.add(client.state().clients().nodeOf(session.peer()));
+        for (Session session : node.state().sessions().matching(each -> !each.isSuspected())) {
+            watched.add(node.state().clients().nodeOf(session.peer()));
         }
         for (int peer : watched) {
             if (peer != self
@@ -277,7 +279,7 @@ public final class LeaderDuties {
         // A standalone node has no peers to watch.
         boolean idle = current.toSuspect.isEmpty()
                 && current.suspecting.isEmpty()
-                && client.state().version() == Records.VERSION
+                && node.state().version() == Records.VERSION
                 && client.host().isStandalone();
         long gap = idle
                 ? IDLE_PATROL_NANOS
@@ -287,7 +289,7 @@ public final class LeaderDuties {
 
     /** A server detaches its own clients. This frees the rows of those that ended together with their server. */
     private void detachFromLostServers(Term current, int self) {
-        Clients clients = client.state().clients();
+        Clients clients = node.state().clients();
         long now = client.scheduler().now();
         current.serverSeenAt.keySet().retainAll(clients.servers());
         for (int server : clients.servers()) {
@@ -316,7 +318,7 @@ public final class LeaderDuties {
         long now = client.scheduler().now();
         gone.values().removeIf(each -> each.until() <= now);
         gone.forEach((peer, each) -> {
-            if (!client.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
+            if (!node.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
                 propose(
                         Records.encode(each.command()),
                         (result, failure) -> current.releasing.remove(peer));

@@ -30,6 +30,7 @@ public final class LeaderPlanning implements StateListener {
     /** Leaves most of the control lane to releases and session commands. */
     private static final int PLANS_IN_FLIGHT_MAX = 64;
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final WorkState work;
     private final Set<String> dirty = new LinkedHashSet<>();
@@ -42,18 +43,19 @@ public final class LeaderPlanning implements StateListener {
     private final StartBackoff backoff;
     private boolean scheduled;
 
-    public LeaderPlanning(RecipeClient client, WorkState work) {
-        this.client = client;
-        this.work = work;
+    LeaderPlanning(RecipeNode node) {
+        this.node = node;
+this.client = node.client();
+        this.work = node.parts().work();
         this.backoff = new StartBackoff(client.scheduler());
     }
 
     @Override
     public void afterRecord() {
-        if (client.isLeading() && !work.failedTarget().isNone()) {
+        if (node.isLeading() && !work.failedTarget().isNone()) {
             exclude(work.failedTarget());
         }
-        if (client.isLeading() && work.failedItem() != 0) {
+        if (node.isLeading() && work.failedItem() != 0) {
             String group =
                     Objects.requireNonNull(work.items().get(work.failedItem())).group();
             backoff.onFailure(work.failedItem(), () -> replan(group));
@@ -83,7 +85,7 @@ public final class LeaderPlanning implements StateListener {
 
     private void replan(String group) {
         // A group with a plan in flight is planned again when that plan completes.
-        if (client.isLeading() && !inFlight.contains(group)) {
+        if (node.isLeading() && !inFlight.contains(group)) {
             dirty.add(group);
         }
         schedulePlan();
@@ -107,7 +109,7 @@ public final class LeaderPlanning implements StateListener {
 
     private void plan(String group) {
         GroupIndex index = work.indexes().get(group);
-        if (index == null || !client.isLeading()) {
+        if (index == null || !node.isLeading()) {
             deferredSince.remove(group);
             return;
         }
@@ -173,20 +175,20 @@ public final class LeaderPlanning implements StateListener {
     }
 
     private boolean isExpectedToRefute(ClaimId claim) {
-        Sessions sessions = client.state().sessions();
+        Sessions sessions = node.state().sessions();
         if (sessions.isEligible(claim)) {
             return false;
         }
         int peer = peerOf(claim);
-        int node = client.state().clients().nodeOf(peer);
+        int server = node.state().clients().nodeOf(peer);
         boolean replaced = sessions.of(peer).stream().anyMatch(session -> session.id() > claim.session());
         return !replaced
-                && node != 0
-                && (node == client.settings().self().value() || client.host().isReachable(node));
+                && server != 0
+                && (server == client.settings().self().value() || client.host().isReachable(server));
     }
 
     private int peerOf(ClaimId claim) {
-        return Objects.requireNonNull(client.state().sessions().get(claim.session()))
+        return Objects.requireNonNull(node.state().sessions().get(claim.session()))
                 .peer();
     }
 

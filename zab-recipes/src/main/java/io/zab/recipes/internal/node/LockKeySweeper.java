@@ -33,6 +33,7 @@ public final class LockKeySweeper implements StateListener {
 
     private record Observation(long revision, long nanos) {}
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final ConfigState store;
     private final LockState locks;
@@ -41,16 +42,17 @@ public final class LockKeySweeper implements StateListener {
     private boolean scheduled;
     private int inFlight;
 
-    public LockKeySweeper(RecipeClient client, ConfigState store, LockState locks) {
-        this.client = client;
-        this.store = store;
-        this.locks = locks;
+    LockKeySweeper(RecipeNode node) {
+        this.node = node;
+this.client = node.client();
+        this.store = node.parts().config();
+        this.locks = node.parts().locks();
     }
 
     private boolean hasWork() {
         return !store.lockKeys.isEmpty()
-                && client.isLeading()
-                && client.state().has(Feature.BUDGET)
+                && node.isLeading()
+                && node.state().has(Feature.BUDGET)
                 && !client.isClosed();
     }
 
@@ -107,7 +109,7 @@ public final class LockKeySweeper implements StateListener {
         if (lifetime == null || (kind == LockKey.MARKER && isHeldByWriter(kind.lockName(key), version))) {
             return false;
         }
-        Duration age = Duration.ofMillis(client.state().leaderTimeMillis() - version.timeMillis());
+        Duration age = Duration.ofMillis(node.state().leaderTimeMillis() - version.timeMillis());
         if (kind != LockKey.MARKER && age.compareTo(lifetime) > 0) {
             return true;
         }

@@ -1,5 +1,14 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.Overview;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import java.util.Set;
+import io.zab.recipes.internal.process.config.KeyReads;
+import io.zab.recipes.internal.state.Queries;
+import java.util.Collection;
 import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
@@ -20,12 +29,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes views from a node's state on demand. */
 public final class NodeViews implements Views {
-    private final Engine node;
+    final RecipeNode node;
+private final Queries queries;
+private final QueueReads queues;
     private final ReplicatedState state;
 
-    public NodeViews(Engine node, ReplicatedState state) {
+    NodeViews(RecipeNode node) {
         this.node = node;
-        this.state = state;
+        this.state = node.state();
+this.queries = new Queries(node.parts());
+this.queues = new NodeQueueReads(node.parts(), this);
     }
 
     @Override
@@ -57,8 +70,7 @@ public final class NodeViews implements Views {
 
     @Override
     public View.OfClaim claim(ClaimId claim) {
-        RecipeState<?> part = state.partWith(claim);
-        return part == null ? new View.Ended(claim) : part.viewOf(claim);
+        return state.viewOf(claim);
     }
 
     @Override
@@ -68,17 +80,17 @@ public final class NodeViews implements Views {
 
     @Override
     public View.@Nullable OwnedItem item(ClaimId worker, String name) {
-        return node.workState().ownedItem(worker, name);
+        return node.parts().work().ownedItem(worker, name);
     }
 
     @Override
     public List<View.OwnedItem> items(ClaimId worker) {
-        return node.workState().ownedItems(worker);
+        return node.parts().work().ownedItems(worker);
     }
 
     @Override
     public List<OwnerChange> ownerChanges() {
-        return node.workState().ownerChanges();
+        return node.parts().work().ownerChanges();
     }
 
     @Override
@@ -89,21 +101,45 @@ public final class NodeViews implements Views {
                         lane,
                         deadline,
                         (reached, failure) ->
-                                completion.complete(failure == null ? query.answer(node) : null, failure));
+                                completion.complete(failure == null ? answer(query) : null, failure));
     }
 
     @Override
     public void fetch(Query query, RecipeHost.Completion completion) {
-        completion.complete(query.answer(node), null);
+        completion.complete(answer(query), null);
     }
 
     @Override
     public Answer recent(Query query, Duration ageMax) {
-        return node.client().callLocked(() -> query.answer(node));
+        return node.client().callLocked(() -> answer(query));
     }
 
     @Override
     public Answer followed(Query.Named query) {
-        return query.answer(node);
+        return answer(query);
     }
+
+Answer answer(Query query) {
+if (query instanceof Query.Summary summary) { return OverviewViews.answer(node, summary); }
+else if (query instanceof Query.Time) { return node.engine().jobs().timeForClient(); }
+return query instanceof Query.LimitBytes ? Answer.of(node.heap().limit()) : queries.answer(query);
+}
+
+@Override public Collection<String> changedLocks() { return node.parts().locks().changedNames(); }
+
+@Override public @Nullable String openedLatch() { return node.parts().latches().justOpened(); }
+
+@Override public boolean restoresAnswers() { return true; }
+
+@Override public boolean has(Feature feature) { return state.has(feature); }
+
+@Override public Overview overview(Namespace namespace, @Nullable Set<String> listed) { return OverviewReader.read(node, namespace, name -> listed == null || listed.contains(name)); }
+
+@Override public QueueReads queues() { return queues; }
+
+@Override public KeyReads keys() { return new NodeKeyReads(node.client(), node.parts().config()); }
+
+@Override public VoterClock newClock(Runnable onChange) { return new VoterPoll(node.client(), node.parts(), onChange); }
+
+@Override public void onNameUsed(Namespace namespace, String local) { node.names().watch(namespace, local); }
 }

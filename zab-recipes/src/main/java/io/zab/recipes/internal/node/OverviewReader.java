@@ -52,19 +52,19 @@ public final class OverviewReader {
     }
 
     /** @param listed selects the names to list; the totals include the others too */
-    public static Overview read(Engine engine, Namespace namespace, Predicate<String> listed) {
+    static Overview read(RecipeNode node, Namespace namespace, Predicate<String> listed) {
         OverviewReader reader = new OverviewReader(namespace, listed);
         PersistentMap<ClaimId, LockState.Request> requests;
         Overview.JobTotals jobTotals;
         Map<Long, PeerId> peers = new HashMap<>();
-        synchronized (engine.client()) {
-            requests = engine.lockState().requests();
-            Sessions sessions = engine.client().state().sessions();
+        synchronized (node.client()) {
+            requests = node.parts().locks().requests();
+            Sessions sessions = node.state().sessions();
             sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));
-            QueueState queues = engine.queueState();
+            QueueState queues = node.parts().queues();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
-            jobTotals = reader.addJobs(engine.jobState());
-            WorkState work = engine.workState();
+            jobTotals = reader.addJobs(node.parts().jobs());
+            WorkState work = node.parts().work();
             work.indexes()
                     .forEach((name, index) ->
                             reader.addGroup(name, index.ownedByPeer(sessions), index.itemCount(), work));

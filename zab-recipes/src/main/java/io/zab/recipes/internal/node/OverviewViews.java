@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Splits an {@link Overview} into the parts of an answer, and joins them again. */
+/** Splits an {@link Overview} into the parts of an answer. */
 public final class OverviewViews {
     private OverviewViews() {}
 
-    public static Answer answer(Engine node, Query.Summary query) {
+    static Answer answer(RecipeNode node, Query.Summary query) {
         Namespace namespace;
         try {
             namespace = new Namespace(query.name().replaceFirst(":$", ""));
@@ -32,7 +32,7 @@ public final class OverviewViews {
             return Answer.refused(Refusal.invalid(Checks.quote(query.name()) + " is not the prefix of a namespace"));
         }
         Set<String> listed = query.listed().map(TreeSet::new).orElse(null);
-        Overview overview = node.overview(namespace, name -> listed == null || listed.contains(name));
+        Overview overview = node.client().views().overview(namespace, listed);
         List<View> parts = new ArrayList<>();
         Overview.Totals totals = overview.totals();
         Overview.JobTotals jobs = overview.jobTotals();
@@ -60,34 +60,8 @@ public final class OverviewViews {
                 .forEach(group ->
                         parts.add(new View.GroupSummary(group.name(), group.owned(), group.unowned(), group.items())));
         overview.jobs()
-                .forEach(job -> parts.add(Objects.requireNonNull(node.jobState().info(namespace.full(job.name())))));
+                .forEach(job -> parts.add(Objects.requireNonNull(node.parts().jobs().info(namespace.full(job.name())))));
         return new Answer(parts);
     }
 
-    public static Optional<Overview> join(Answer answer, Namespace namespace) {
-        return answer.first(View.Totals.class)
-                .map(totals -> new Overview(
-                        answer.all(View.LockSummary.class)
-                                .map(lock ->
-                                        new Overview.Lock(lock.name(), lock.kind(), lock.holders(), lock.waiters()))
-                                .toList(),
-                        answer.all(View.QueueSummary.class)
-                                .map(queue -> new Overview.Queue(queue.name(), queue.stats(), queue.leased()))
-                                .toList(),
-                        answer.all(View.GroupSummary.class)
-                                .map(group ->
-                                        new Overview.Group(group.name(), group.owned(), group.unowned(), group.items()))
-                                .toList(),
-                        answer.all(View.JobInfo.class)
-                                .map(job -> StatusView.of(job, namespace))
-                                .toList(),
-                        new Overview.Totals(
-                                totals.holders(),
-                                totals.waiters(),
-                                totals.messages(),
-                                totals.owned(),
-                                totals.unowned()),
-                        new Overview.JobTotals(totals.running(), totals.paused(), totals.undeployed(), totals.runs()),
-                        totals.truncated()));
-    }
 }

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an {@link Engine} on a real node. It is the mount's state machine and listener.
+ * Runs a {@link RecipeNode} on a real node. It is the mount's state machine and listener.
  *
  * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox
  * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
@@ -75,7 +75,7 @@ public final class RecipeMount extends RecipeThreads
         }
     };
 
-    private final Engine engine;
+    private final RecipeNode recipes;
     private final RecipeClient client;
     private volatile @Nullable MountHost host;
     private volatile @Nullable Thread applyThread;
@@ -83,16 +83,16 @@ public final class RecipeMount extends RecipeThreads
 
     public RecipeMount(CoordinationOptions options) {
         super(options);
-        this.engine = new Engine(this);
-        this.client = engine.client();
+        this.recipes = new RecipeNode(this);
+        this.client = recipes.client();
         identify(client);
-        LargestUser largest = new LargestUser(client);
+        LargestUser largest = new LargestUser(recipes);
         client.setExplainer(refusal -> largest.explain(refusal, options.namespace()));
     }
 
     @Override
     public Engine engine() {
-        return engine;
+        return recipes.engine();
     }
 
     /** Creates the mount. To be called once. */
@@ -110,17 +110,17 @@ public final class RecipeMount extends RecipeThreads
     public Object apply(byte[] record, Transaction transaction) {
         applyThread = Thread.currentThread();
         appliedZxid = transaction.zxid().value();
-        return client.apply(record, transaction);
+        return recipes.apply(record, transaction);
     }
 
     @Override
     public Snapshot snapshot() {
-        return client.snapshot();
+        return recipes.snapshot();
     }
 
     @Override
     public long stateBytes() {
-        return client.state().usedBytes();
+        return recipes.state().usedBytes();
     }
 
     /** The log decides the snapshot's format, so all releases write the same bytes. Raise the version if that changes. */
@@ -132,9 +132,9 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public void restore(DataInputStream in) throws IOException {
         applyThread = Thread.currentThread();
-        client.restore(in);
+        recipes.restore(in);
         synchronized (client) {
-            appliedZxid = client.state().zxid();
+            appliedZxid = recipes.state().zxid();
         }
     }
 
@@ -298,7 +298,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public Optional<String> outOfServiceReason() {
-        return client.heap().outOfServiceReason();
+        return recipes.heap().outOfServiceReason();
     }
 
     @Override
@@ -320,7 +320,7 @@ public final class RecipeMount extends RecipeThreads
                 started.timeouts(),
                 started.proposeTimeout(),
                 started::payloadBytesMax));
-        client.runLocked(new InstanceReporter(client, LocalProcess::host, LocalProcess.VERSION)::start);
+        client.runLocked(new InstanceReporter(recipes, LocalProcess::host, LocalProcess.VERSION)::start);
         startTimer("zab-" + status.cluster() + "-" + status.id() + "-recipes");
     }
 
@@ -330,26 +330,26 @@ public final class RecipeMount extends RecipeThreads
             // A new cluster starts with the newest version. The timer thread could ask too late for that.
             requestVersion();
         }
-        post(() -> client.onLeading(epoch));
+        post(() -> recipes.onLeading(epoch));
     }
 
     @Override
     public void onNotLeading() {
-        post(client::onNotLeading);
+        post(recipes::onNotLeading);
     }
 
     @Override
     public void onFailoverStep(FailoverStep step) {
         PeerId peer = step.peer();
         if (step.kind() == FailoverStep.Kind.SYNCHRONISING && peer != null) {
-            post(() -> client.onFollowerSync(peer.value()));
+            post(() -> recipes.onFollowerSync(peer.value()));
         }
     }
 
     @Override
     public void onPeerGone(PeerId peer) {
         long applied = appliedZxid;
-        post(() -> client.onPeerGone(peer.value(), applied));
+        post(() -> recipes.onPeerGone(peer.value(), applied));
     }
 
     @Override

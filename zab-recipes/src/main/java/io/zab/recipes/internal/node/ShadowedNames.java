@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.state.RecipeParts;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
@@ -22,20 +23,20 @@ public final class ShadowedNames implements StateListener {
     private static final int NAMES_MAX = 1000;
 
     private final RecipeClient client;
-    private final Predicate<String> inUse;
+    private final RecipeParts parts;
     /** The first names that the application has used, and whether each has been reported. */
     private final Map<String, Boolean> reported = new ConcurrentHashMap<>();
 
     private boolean scheduled;
 
-    public ShadowedNames(RecipeClient client, Predicate<String> inUse) {
+    ShadowedNames(RecipeClient client, RecipeParts parts) {
         this.client = client;
-        this.inUse = inUse;
+        this.parts = parts;
         client.observe(this);
     }
 
-    /** Returns the full name, and watches the local one if the namespace is this node's own. Any thread. */
-    public String resolve(Namespace namespace, String local) {
+    /** Watches the name if the namespace is this node's own. Any thread. */
+    void watch(Namespace namespace, String local) {
         if (!namespace.name().isEmpty()
                 && namespace.name().equals(client.application().namespace())
                 && reported.size() < NAMES_MAX
@@ -43,7 +44,7 @@ public final class ShadowedNames implements StateListener {
                 && reported.putIfAbsent(local, false) == null) {
             client.runLocked(this::afterRecord);
         }
-        return namespace.full(local);
+        
     }
 
     @Override
@@ -59,10 +60,14 @@ public final class ShadowedNames implements StateListener {
         afterRecord();
     }
 
-    private void check() {
+    private boolean isInUse(String name) {
+return parts.state().isInUse(name) || parts.jobs().job(name) != null || parts.config().current(name).present();
+}
+
+private void check() {
         scheduled = false;
         reported.forEach((name, done) -> {
-            if (!done && inUse.test(name)) {
+            if (!done && isInUse(name)) {
                 reported.put(name, true);
                 LOG.warn(
                         "This node uses {} in the namespace {}, and that name is also in use without a namespace. The two"

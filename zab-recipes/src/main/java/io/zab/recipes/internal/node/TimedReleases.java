@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.recipes.internal.process.job.Jobs;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.Scheduler;
-import io.zab.recipes.internal.process.SharedClock;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.queue.QueueState;
 import io.zab.recipes.internal.state.queue.TimedOffers;
@@ -19,22 +19,24 @@ public final class TimedReleases implements StateListener {
     /** The clocks may be set during a wait. */
     private static final long WAIT_MAX_MILLIS = 1_000;
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final TimedOffers offers;
-    private final SharedClock clock;
+    private final Jobs clock;
     private Scheduler.@Nullable Alarm alarm;
     /** The time that the alarm waits for. It is the minimum while a release is in flight, and the maximum when idle. */
     private long awaited = Long.MAX_VALUE;
 
-    public TimedReleases(RecipeClient client, QueueState queues, SharedClock clock) {
-        this.client = client;
-        this.offers = queues.timedOffers;
-        this.clock = clock;
+    TimedReleases(RecipeNode node) {
+        this.node = node;
+this.client = node.client();
+        this.offers = node.parts().queues().timedOffers;
+        this.clock = node.engine().jobs();
     }
 
     @Override
     public void afterRecord() {
-        if (client.isLeading() && offers.nextTime() < awaited) {
+        if (node.isLeading() && offers.nextTime() < awaited) {
             awaited = offers.nextTime();
             checkAfter(0);
         }
@@ -53,7 +55,7 @@ public final class TimedReleases implements StateListener {
     }
 
     private void check() {
-        awaited = client.isLeading() && !client.isClosed() ? offers.nextTime() : Long.MAX_VALUE;
+        awaited = node.isLeading() && !client.isClosed() ? offers.nextTime() : Long.MAX_VALUE;
         if (awaited == Long.MAX_VALUE) {
             clock.releaseClock();
             return;

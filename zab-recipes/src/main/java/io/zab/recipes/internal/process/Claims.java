@@ -226,9 +226,7 @@ public final class Claims {
 
     private NotAppliedException notSent(long millis) {
         String peer = "Not applied: "
-                + (client.isRemote()
-                        ? "this client"
-                        : "peer " + client.settings().self());
+                + client.host().kind().name(client.settings().self());
         Lease lease = client.session().usableLease();
         if (lease != null && client.announcer().isMissing(lease.session())) {
             return new DeadlinePassedException(

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.process.lock.LockClient;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -69,54 +70,42 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All recipes of one process, on any {@link RecipeHost}. Only the {@code run} methods start threads. */
+/** Creates the handles of one process, and stops their background work. Only the {@code run} methods start threads. */
 public final class Engine {
     private static volatile @Nullable Function<Coordination, Engine> lookup;
 
     private final RecipeClient client;
-    private final LockState locks;
-    private final QueueState queues;
-    private final WorkState work;
-    private final CounterState counters;
-    private final BarrierState barriers;
+    private volatile @Nullable LockClient locks;
     private final ThreadOwnedLock.Owners owners = new ThreadOwnedLock.Owners();
     private final Candidates candidates;
     private final ConfigHandle config;
-    private final ShadowedNames names;
+    
     private final WorkGroups groups;
-    private final LatchState latchState;
-    private final ConfigState configState;
+    
+    
     private final Latches latches;
-    private final JobState jobState;
+    
     private final Jobs jobs;
     private final Consumers consumers;
 
-    public Engine(RecipeHost host) {
-        ReplicatedState state = new ReplicatedState();
-        client = new RecipeClient(
-                state, host, Objects.requireNonNullElseGet(host.remoteViews(), () -> new NodeViews(this, state)));
-        locks = state.add(new LockState(state));
-        queues = state.add(new QueueState(state, new DeadLetterLog(client)));
-        configState = state.add(new ConfigState(state));
-        config = new ConfigHandle(client, configState);
-        client.observe(new LockKeySweeper(client, configState, locks));
-        work = state.add(new WorkState(state));
-        counters = state.add(new CounterState(state));
-        latchState = state.add(new LatchState(state));
-        latches = new Latches(client, latchState);
-        barriers = state.add(new BarrierState(state));
-        candidates = new Candidates(client);
-        groups = new WorkGroups(client, work);
-        jobState = state.add(new JobState(state));
-        jobs = new Jobs(client, jobState);
-        consumers = new Consumers(client);
-        client.observe(new TimedReleases(client, queues, jobs));
-        names = new ShadowedNames(
-                client, name -> state.isInUse(name) || jobState.job(name) != null || config.hasLocalKey(name));
-    }
+    public Engine(RecipeClient client) {
+this.client = client;
+config = new ConfigHandle(client);
+latches = new Latches(client);
+candidates = new Candidates(client);
+groups = new WorkGroups(client);
+jobs = new Jobs(client);
+consumers = new Consumers(client);
+}
+
+/** Returns what the locks share. It is created for the first handle, so other processes skip its work for each record. */
+private LockClient locks() {
+LockClient shared = locks;
+return shared != null ? shared : client.callLocked(() -> locks = Objects.requireNonNullElseGet(locks, () -> new LockClient(client)));
+}
 
     public String fullName(Namespace namespace, String name) {
-        return names.resolve(namespace, name);
+        return client.fullName(namespace, name);
     }
 
     /** Lets {@link #of} work without a public method in {@link Coordination}. */
@@ -136,38 +125,13 @@ public final class Engine {
         return client;
     }
 
-    public LockState lockState() {
-        return locks;
-    }
 
-    public QueueState queueState() {
-        return queues;
-    }
 
-    public WorkState workState() {
-        return work;
-    }
 
-    public JobState jobState() {
-        return jobState;
-    }
 
-    public CounterState counterState() {
-        return counters;
-    }
 
-    public LatchState latchState() {
-        return latchState;
-    }
 
-    public ConfigState configState() {
-        return configState;
-    }
 
-    /** See {@link RecipeClient#isRemote}. */
-    public boolean isRemote() {
-        return client.isRemote();
-    }
 
     public long limitBytes() {
         Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO);
@@ -184,25 +148,10 @@ public final class Engine {
      * @param listed null for all names
      */
     public Overview overviewOf(Namespace namespace, @Nullable Set<String> listed) {
-        Answer fetched = isRemote()
-                ? client.views()
-                        .recent(
-                                new Query.Summary(
-                                        namespace.prefix(),
-                                        Optional.ofNullable(listed).map(List::copyOf)),
-                                Duration.ZERO)
-                : Answer.NONE;
-        return OverviewViews.join(fetched, namespace)
-                .orElseGet(() -> overview(namespace, name -> listed == null || listed.contains(name)));
+        return client.views().overview(namespace, listed);
     }
 
-    public Overview overview(Predicate<String> listed) {
-        return overview(Namespace.NONE, listed);
-    }
 
-    public Overview overview(Namespace namespace, Predicate<String> listed) {
-        return OverviewReader.read(this, namespace, listed);
-    }
 
     /**
      * Stops all consumers, runners and workers before it waits for any, so that their timeouts run together.
@@ -263,19 +212,19 @@ public final class Engine {
     }
 
     public FencedLock lock(String name) {
-        return new LockHandle(new LockRequests(client, locks, Kind.LOCK, name, 1), 1, owners);
+        return new LockHandle(new LockRequests(client, locks(), Kind.LOCK, name, 1), 1, owners);
     }
 
     public FencedReadWriteLock readWriteLock(String name) {
-        return LockHandle.readWrite(client, locks, name, owners);
+        return LockHandle.readWrite(client, locks(), name, owners);
     }
 
     public FencedSemaphore semaphore(String name, int permits) {
-        return new LockRequests(client, locks, Kind.SEMAPHORE, name, permits);
+        return new LockRequests(client, locks(), Kind.SEMAPHORE, name, permits);
     }
 
     public Election election(String name) {
-        return new ElectionHandle(new LockRequests(client, locks, Kind.ELECTION, name, 1), candidates);
+        return new ElectionHandle(new LockRequests(client, locks(), Kind.ELECTION, name, 1), candidates);
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
@@ -283,7 +232,7 @@ public final class Engine {
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
-        return new QueueHandle<>(client, queues, consumers, scope, name, codec, options);
+        return new QueueHandle<>(client, consumers, scope, name, codec, options);
     }
 
     public ConfigStore config() {
@@ -291,7 +240,7 @@ public final class Engine {
     }
 
     public ConfigStore config(Namespace namespace) {
-        return namespace.equals(Namespace.NONE) ? config : new NamespacedConfig(config, namespace, names);
+        return namespace.equals(Namespace.NONE) ? config : new NamespacedConfig(config, namespace);
     }
 
     public WorkGroup workGroup(String name, WorkOptions options) {
@@ -319,7 +268,7 @@ public final class Engine {
     }
 
     public Counter counter(String name) {
-        return new CounterHandle(client, counters, name);
+        return new CounterHandle(client, name);
     }
 
     public Latch latch(String name, int count) {
@@ -327,6 +276,6 @@ public final class Engine {
     }
 
     public Barrier barrier(String name, int parties) {
-        return new BarrierHandle(client, barriers, name, parties);
+        return new BarrierHandle(client, name, parties);
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
@@ -35,9 +36,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recipes of one process: its copy of the replicated state, its session and its pending operations.
+ * The recipes of one process: its session, its claims and its pending operations.
  *
- * <p>This object's monitor guards all of that. The apply thread, the application's threads and the timer thread each
+ * <p>This object's monitor guards all of that, and a node's state too. The apply thread, the application's threads and the timer thread each
  * hold it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the
  * monitor.
  */
@@ -50,11 +51,9 @@ public final class RecipeClient {
 
     private static final int BACKLOG_MAX = 8 * OPERATIONS_MAX;
 
-    private final ReplicatedState state;
     private final RecipeHost host;
     private final Views views;
     private final Scheduler scheduler;
-    private final HeapMonitor heap;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
     private final List<VersionGate> gates = List.of(
@@ -63,7 +62,6 @@ public final class RecipeClient {
     private final Outbox outbox = new Outbox(this);
     private final SelfDescription description = new SelfDescription(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
-    private final LeaderDuties leader = new LeaderDuties(this);
     private final List<StateListener> observers = new ArrayList<>();
     private final ReentrantLock callers = new ReentrantLock();
     private final AtomicInteger operations = new AtomicInteger();
@@ -74,14 +72,14 @@ public final class RecipeClient {
     private volatile UnaryOperator<Refusal> explainer = UnaryOperator.identity();
     private int managedTasks;
 
-    public RecipeClient(ReplicatedState state, RecipeHost host, Views views) {
-        this.state = state;
+    public RecipeClient(RecipeHost host, Views views) {
+        
         this.views = views;
         this.host = host;
         this.scheduler = new Scheduler(host);
-        this.heap = new HeapMonitor(this, state);
+        
         observers.add(announcer);
-        observers.add(heap);
+        
     }
 
     // ---- Called by the host, which need not hold the monitor
@@ -105,52 +103,19 @@ public final class RecipeClient {
         settings = started;
     }
 
-    public synchronized Object apply(byte[] record, Transaction transaction) {
-        Object result = state.apply(record, transaction);
-        leader.afterChange(false);
-        afterRecord();
-        return result;
-    }
 
-    /** The views have changed by one record. The caller holds the monitor. */
-    public void afterRecord() {
+    /** The views have changed by one record. */
+public void afterRecord() { assertLocked();
         session.refresh();
         claims.refreshChanged();
         observers.forEach(StateListener::afterRecord);
     }
 
-    public synchronized Snapshot snapshot() {
-        return state.snapshot();
-    }
 
-    /** If the heap is too small for both states, it drops the old one first, and all callers wait for the new one. */
-    public void restore(DataInput in) throws IOException {
-        synchronized (this) {
-            if (!heap.holdsTwoStates()) {
-                state.discard();
-                try {
-                    readAndInstall(in);
-                } catch (IOException | RuntimeException | Error e) {
-                    close("the node could not restore a snapshot (" + e + ")");
-                    throw e;
-                }
-                return;
-            }
-        }
-        readAndInstall(in);
-    }
 
-    private void readAndInstall(DataInput in) throws IOException {
-        Runnable install = state.read(in, heap::beforeRestore);
-        synchronized (this) {
-            install.run();
-            leader.afterChange(true);
-            afterRestore();
-        }
-    }
 
-    /** All views have been replaced. The caller holds the monitor. */
-    public void afterRestore() {
+    /** All views have been replaced. */
+public void afterRestore() { assertLocked();
         session.refresh();
         claims.refreshAll();
         observers.forEach(StateListener::afterRestore);
@@ -163,25 +128,9 @@ public final class RecipeClient {
         return scheduler.runDue();
     }
 
-    /** The node leads this epoch and has applied all earlier ones. */
-    public synchronized void onLeading(long epoch) {
-        leader.begin(epoch);
-        observers.forEach(StateListener::onLeading);
-    }
 
-    public synchronized void onNotLeading() {
-        leader.end();
-    }
 
-    /** The leader has begun to synchronise a follower. */
-    public synchronized void onFollowerSync(int peer) {
-        leader.onFollowerSync(peer);
-    }
 
-    /** @param appliedZxid what this node had applied when the peer refused the connection */
-    public synchronized void onPeerGone(int peer, long appliedZxid) {
-        leader.onPeerGone(peer, appliedZxid);
-    }
 
     /** Invalidates all holds, fails all waits, and rejects further calls. */
     public synchronized void close(String because) {
@@ -206,7 +155,10 @@ public final class RecipeClient {
         session.end();
     }
 
-    // ---- Operations; the caller must not hold the monitor, because they may wait for room
+    /** The node has begun to lead. */
+public void onLeading() { assertLocked(); observers.forEach(StateListener::onLeading); }
+
+// ---- Operations; the caller must not hold the monitor, because they may wait for room
 
     /**
      * Runs an action under the monitor for a call that thousands of threads may make at once. They queue for a separate
@@ -229,7 +181,10 @@ public final class RecipeClient {
         }
     }
 
-    /** Like {@link #callLocked}, without a result. */
+    /** Checks that the caller holds the monitor, if assertions are enabled. */
+public void assertLocked() { assert Thread.holdsLock(this) : "the caller must hold the monitor of the recipes"; }
+
+/** Like {@link #callLocked}, without a result. */
     public void runLocked(Runnable action) {
         var unused = callLocked(() -> {
             action.run();
@@ -371,7 +326,10 @@ public final class RecipeClient {
         return host.tryPropose(record, settings().proposeTimeout(), completion);
     }
 
-    public void observe(StateListener observer) {
+    /** Returns the name under which the cluster stores a recipe or a key. Any thread. */
+public String fullName(Namespace namespace, String local) { views.onNameUsed(namespace, local); return namespace.full(local); }
+
+public void observe(StateListener observer) {
         observers.add(observer);
     }
 
@@ -420,23 +378,12 @@ public final class RecipeClient {
         return views;
     }
 
-    /** Returns whether this process is a client of a server. Any thread. */
-    public boolean isRemote() {
-        return host.remoteViews() != null;
-    }
 
-    /** On a client it stays empty, and only encodes commands. Handles read the {@link #views}. */
-    public ReplicatedState state() {
-        return state;
-    }
 
     public RecipeHost host() {
         return host;
     }
 
-    public HeapMonitor heap() {
-        return heap;
-    }
 
     public Scheduler scheduler() {
         return scheduler;
@@ -490,9 +437,6 @@ public final class RecipeClient {
         return expiredWaits;
     }
 
-    public boolean isLeading() {
-        return leader.isLeading();
-    }
 
     void onSession() {
         claims.flush();

@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link RecipeClient} needs from its node. A real node and the simulator implement it.
+ * What a {@link RecipeClient} needs from its node or its server. The simulator implements it too.
  *
  * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
  * monitor. A completion runs later, while the caller holds that monitor.
@@ -61,10 +61,8 @@ public interface RecipeHost extends Platform {
         return OptionalLong.empty();
     }
 
-    /** Returns the views of a client; null on a node. */
-    default @Nullable Views remoteViews() {
-        return null;
-    }
+    /** Returns how messages name this kind of process. */
+default ProcessKind kind() { return ProcessKind.NODE; }
 
     /** Returns the ids of the voters, as far as this node knows. */
     default Set<Integer> voters() {

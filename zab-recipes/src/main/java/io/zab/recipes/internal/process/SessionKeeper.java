@@ -79,7 +79,7 @@ public final class SessionKeeper {
     String describeMissing() {
         String notReady = client.host().notReadyReason();
         if (notReady != null) {
-            return (client.isRemote() ? "the client" : "the node") + " is not ready: " + notReady;
+            return "the " + client.host().kind().noun + " is not ready: " + notReady;
         }
         return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
     }
@@ -118,9 +118,7 @@ public final class SessionKeeper {
             lapse(
                     attempt,
                     "it could not be renewed for " + client.settings().lease().toMillis()
-                            + (client.isRemote()
-                                    ? " ms, because this process was paused or reached no server with a quorum"
-                                    : " ms, because this node was paused, had no quorum or did not apply transactions"));
+                            + " ms, because " + client.host().kind().lapseCauses);
         } else if (client.host().isSuspended()) {
             // A wrong state could grant what another node holds.
             lapse(attempt, "the node is out of service until its state is repaired");
@@ -222,10 +220,8 @@ public final class SessionKeeper {
         demand();
         if (attempt.lease != null) {
             attempt.lease.end();
-            String self = client.isRemote()
-                    ? "This client"
-                    : "Peer " + client.settings().self();
-            String text = self + " lost its session: " + why
+            String self = client.host().kind().name(client.settings().self());
+            String text = Character.toUpperCase(self.charAt(0)) + self.substring(1) + " lost its session: " + why
                     + ". Its holds are lost and its waits have ended. It opens a new session, so try again";
             LOG.warn(text);
             SessionLostException lost = new SessionLostException(text);

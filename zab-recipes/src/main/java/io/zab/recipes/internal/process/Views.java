@@ -1,5 +1,13 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import java.util.Set;
+import io.zab.recipes.internal.process.config.KeyReads;
+import io.zab.recipes.Overview;
+import io.zab.recipes.internal.format.Namespace;
+import java.util.Collection;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.MountHost;
@@ -15,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How the recipes' handles read the replicated state. A node computes the views from its own state, and a client gets
- * them from its server. Unless a method says otherwise, the caller holds the client's monitor.
+ * them from its server. Unless a method says otherwise, the caller holds the process's monitor.
  */
 public interface Views {
     // ---- What belongs to this process. It is current when a read barrier or a command completes
@@ -69,4 +77,33 @@ public interface Views {
     default void unfollow(Query.Named query, Runnable listener) {}
 
     Answer followed(Query.Named query);
+
+/** Returns the locks and elections that the last record changed. A client's subscriptions report that instead. */
+default Collection<String> changedLocks() { return List.of(); }
+
+/** Returns the latch that the last record opened, or null. A client's subscriptions report that instead. */
+default @Nullable String openedLatch() { return null; }
+
+/** Returns whether {@link #followed} is current right after a restore. A client's new server sends the answers later. */
+boolean restoresAnswers();
+
+/** Returns whether the state already applies the feature's rules. */
+boolean has(Feature feature);
+
+/** Returns the overview of the listed names, or of all if that is null. Any thread. */
+Overview overview(Namespace namespace, @Nullable Set<String> listed);
+
+// ---- The recipes that a node and a client read in different ways
+
+/** Any thread. */
+QueueReads queues();
+
+/** Any thread. */
+KeyReads keys();
+
+/** Creates the clock of the jobs. */
+VoterClock newClock(Runnable onChange);
+
+/** Reports a name that the application uses in a namespace, so that a node can warn of its use without one. Any thread. */
+default void onNameUsed(Namespace namespace, String local) {}
 }

@@ -1,5 +1,12 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.Overview;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import java.util.Set;
+import io.zab.recipes.internal.process.config.KeyReads;
 import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
@@ -28,6 +35,7 @@ final class Mirror implements Views {
 
     private final RemoteHost host;
     private final RecentAnswers recent;
+private final QueueReads queues = new RemoteQueueReads(this);
     private final Map<ClaimId, View.OfClaim> claims = new LinkedHashMap<>();
     private final Map<ClaimId, Map<String, View.OwnedItem>> items = new LinkedHashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
@@ -221,4 +229,16 @@ final class Mirror implements Views {
     public Answer followed(Query.Named query) {
         return host.reads.followed(query);
     }
+
+@Override public boolean restoresAnswers() { return false; }
+
+@Override public boolean has(Feature feature) { return host.activeVersion() >= feature.version(); }
+
+@Override public Overview overview(Namespace namespace, @Nullable Set<String> listed) { return RemoteOverview.read(this, namespace, listed); }
+
+@Override public QueueReads queues() { return queues; }
+
+@Override public KeyReads keys() { return new RemoteKeyReads(host.client()); }
+
+@Override public VoterClock newClock(Runnable onChange) { return new ServerClock(host.client(), onChange); }
 }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.process.ProcessKind;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.command.InstanceCommand;
@@ -20,9 +21,6 @@ import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.node.gateway.Admission;
-import io.zab.recipes.internal.node.gateway.CommandRules;
-import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.Platform;
 import io.zab.recipes.internal.process.RecipeClient;
@@ -39,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Runs an {@link Engine} without a node, through a server's {@link Gateway}. The public methods suit any thread. */
+/** Runs an {@link Engine} without a node, through a server. The public methods suit any thread. */
 public final class RemoteHost implements RecipeHost {
     /** The capacity for the application's pending writes; see {@link Frames#weightOf}. */
     private static final int WEIGHT_MAX = 16_384;
@@ -56,7 +54,8 @@ public final class RemoteHost implements RecipeHost {
     final Reads reads = new Reads(this);
     final Uplink uplink;
 
-    private final Engine engine;
+    private final RecipeClient client;
+private final Engine engine;
     private final Semaphore capacity = new Semaphore(WEIGHT_MAX, true);
     private final AtomicInteger rejections = new AtomicInteger();
     private volatile int payloadBytesMax = RECORD_BYTES_MAX;
@@ -70,7 +69,8 @@ public final class RemoteHost implements RecipeHost {
         this.platform = platform;
         this.settings = settings;
         this.uplink = new Uplink(this, dialer);
-        this.engine = new Engine(this);
+        this.client = new RecipeClient(this, mirror);
+this.engine = new Engine(client);
     }
 
     public Engine engine() {
@@ -78,7 +78,7 @@ public final class RemoteHost implements RecipeHost {
     }
 
     RecipeClient client() {
-        return engine.client();
+        return client;
     }
 
     /** Begins to connect. Requests wait for the connection, up to their deadlines. */
@@ -200,9 +200,7 @@ public final class RemoteHost implements RecipeHost {
     // ---- Requests
 
     @Override
-    public Views remoteViews() {
-        return mirror;
-    }
+    public ProcessKind kind() { return ProcessKind.CLIENT; }
 
     /** Only a refutation uses the urgent lane. It is repeated until it is applied, and its completion is never called. */
     @Override

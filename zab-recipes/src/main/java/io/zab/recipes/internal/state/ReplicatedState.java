@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.command.Records;
@@ -369,10 +370,11 @@ private static final int FIRST_UPGRADE = 3;
         return claimsOf(session).keySet();
     }
 
-    /** Returns the part that has the claim; null if it does not exist. */
-    public @Nullable RecipeState<?> partWith(ClaimId claim) {
-        return claimsOf(claim.session()).get(claim);
-    }
+    /** Returns what the owner of a claim needs to know about it. */
+public View.OfClaim viewOf(ClaimId claim) {
+RecipeState<?> part = claimsOf(claim.session()).get(claim);
+return part == null ? new View.Ended(claim) : part.viewOf(claim);
+}
 
     /** Returns whether the proposer may act on a claim. A node is trusted with all, and a client only with its own. */
     public boolean mayUse(ClaimId claim) {

@@ -43,7 +43,7 @@ class HeapMonitorTest {
         cluster.node(1).heapBytes = heapMib * MIB;
         cluster.await(cluster.zab(1).config().put("key", new byte[1]));
         for (int stateMib : stateMibs) {
-            cluster.zab(1).client().heap().shareWithStore(() -> stateMib * MIB);
+            cluster.node(1).recipes.heap().shareWithStore(() -> stateMib * MIB);
             cluster.advance(Duration.ofSeconds(2));
         }
         return lines.list.stream()

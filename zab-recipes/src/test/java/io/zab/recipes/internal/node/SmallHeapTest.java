@@ -32,7 +32,7 @@ class SmallHeapTest {
     private LongSupplier liveBytes;
 
     private ReplicatedState state() {
-        return cluster.zab(1).client().state();
+        return cluster.node(1).recipes.state();
     }
 
     private WorkQueue<byte[]> queue() {
@@ -80,7 +80,7 @@ class SmallHeapTest {
     }
 
     private Optional<String> problem(int id) {
-        return cluster.zab(id).client().heap().outOfServiceReason();
+        return cluster.node(id).recipes.heap().outOfServiceReason();
     }
 
     @ParameterizedTest

@@ -155,7 +155,7 @@ class ClientFailoverTest {
 
     @Test
     void commandOfAnOlderConnectionIsVoid() {
-        Clients clients = cluster.zab(2).client().state().clients();
+        Clients clients = cluster.node(2).recipes.state().clients();
         client.wire.reset();
         cluster.await(counter.get());
         byte[] add = Records.encode(new CounterCommand.Add("counter", 1));
@@ -192,7 +192,7 @@ class ClientFailoverTest {
         cluster.await(cluster.zab(1).lock("lock").acquire());
         assertThat(hold.isValid()).isFalse();
         cluster.advance(Duration.ofSeconds(61));
-        assertThat(cluster.zab(1).client().state().clients().get(client.host.id()))
+        assertThat(cluster.node(1).recipes.state().clients().get(client.host.id()))
                 .isNull();
 
         client.paused = false;
@@ -206,7 +206,7 @@ class ClientFailoverTest {
         cluster.node(2).connected = false;
         assertThat(cluster.advanceUntil(cluster.zab(1).lock("lock").acquire())).isLessThan(TWO_LEASES);
         cluster.advance(Duration.ofSeconds(90));
-        assertThat(cluster.zab(1).client().state().clients().get(client.host.id()))
+        assertThat(cluster.node(1).recipes.state().clients().get(client.host.id()))
                 .isNull();
     }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.View;
@@ -27,7 +28,7 @@ public final class ClientViews {
         return client.mirror.all();
     }
 
-    public static List<View> expected(Engine node, int client) {
+    public static List<View> expected(RecipeNode node, int client) {
         return new Publisher(node).fullView(client);
     }
 

@@ -164,7 +164,7 @@ class ArbitraryCommandsTest {
 
     private ReplicatedState newState() {
         engines.restart(2);
-        return engines.zab(2).client().state();
+        return engines.node(2).recipes.state();
     }
 
     private static byte[] snapshot(ReplicatedState state) throws IOException {

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,7 +30,7 @@ class BudgetTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Engine zab = cluster.zab(1);
     private final ConfigStore store = zab.config();
-    private final ReplicatedState state = zab.client().state();
+    private final ReplicatedState state = RecipeNode.of(zab).state();
     private int keys;
 
     private void set(BudgetCommand command) {
@@ -127,7 +128,7 @@ class BudgetTest {
         cluster.voters = Set.of(1, 3);
         startWithHeap(2, 16 * MIB);
         assertThat(state.budget().limit()).isEqualTo(Limits.TOTAL_BYTES);
-        assertThat(cluster.zab(2).client().heap().limit()).isLessThan(2 * MIB);
+        assertThat(cluster.node(2).recipes.heap().limit()).isLessThan(2 * MIB);
         int records = cluster.logSize();
         cluster.advance(POLLS);
         assertThat(cluster.logSize()).isEqualTo(records);
@@ -145,12 +146,12 @@ class BudgetTest {
     @Test
     void keyValueStoreAndRecipesShareAHeap() {
         startWithHeap(2, 16 * MIB);
-        cluster.zab(2).client().heap().shareWithStore(() -> MIB);
+        cluster.node(2).recipes.heap().shareWithStore(() -> MIB);
         cluster.advance(POLLS);
         assertThat(state.budget().limit()).isEqualTo(MIB);
 
         cluster.await(store.put("a", new byte[100_000]));
-        assertThat(cluster.zab(2).client().heap().storeLimit()).isEqualTo(2 * MIB - state.footprint());
+        assertThat(cluster.node(2).recipes.heap().storeLimit()).isEqualTo(2 * MIB - state.footprint());
     }
 
     @Test
@@ -163,9 +164,7 @@ class BudgetTest {
         assertThat(cluster.node(2).snapshot()).isEqualTo(snapshot);
         assertThat(hold.isValid()).isTrue();
 
-        assertThatThrownBy(() -> cluster.zab(2)
-                        .client()
-                        .restore(new DataInputStream(new ByteArrayInputStream(snapshot, 0, 1000))))
+        assertThatThrownBy(() -> cluster.node(2).recipes.restore(new DataInputStream(new ByteArrayInputStream(snapshot, 0, 1000))))
                 .isInstanceOf(IOException.class);
         assertThat(cluster.zab(2).config().getLocal("0")).isCompletedExceptionally();
     }

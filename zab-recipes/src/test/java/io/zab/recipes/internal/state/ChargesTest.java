@@ -45,7 +45,7 @@ class ChargesTest {
             cluster.await(add(cluster.zab(1), kind, "order-" + i));
         }
         byte[] snapshot = cluster.node(1).snapshot();
-        ReplicatedState state = cluster.zab(2).client().state();
+        ReplicatedState state = cluster.node(2).recipes.state();
 
         long before = liveHeap();
         state.read(new DataInputStream(new ByteArrayInputStream(snapshot))).run();

@@ -32,7 +32,7 @@ class StoredFormatTest {
     private static ReplicatedState newState() {
         ScriptedCluster engines = new ScriptedCluster();
         engines.restart(2);
-        return engines.zab(2).client().state();
+        return engines.node(2).recipes.state();
     }
 
     private static byte[] snapshot(ReplicatedState state) throws IOException {

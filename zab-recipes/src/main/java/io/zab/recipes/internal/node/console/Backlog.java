@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.process.Engine;
@@ -17,14 +18,14 @@ import java.util.Map;
 public record Backlog(String queue, QueueStats stats, long oldest) {
     /** Lists all queues. It searches the messages outside the client's monitor. */
     public static List<Backlog> of(Coordination zab) {
-        return read(Engine.of(zab));
+        return RecipeNode.find(zab).map(Backlog::read).orElse(List.of());
     }
 
-    static List<Backlog> read(Engine engine) {
+    static List<Backlog> read(RecipeNode node) {
         Map<String, QueueStats> queues = new HashMap<>();
-        MessageTables tables = engine.client().callLocked(() -> {
-            engine.queueState().forEachQueue(queues::put);
-            return MessageTables.of(engine.queueState());
+        MessageTables tables = node.client().callLocked(() -> {
+            node.parts().queues().forEachQueue(queues::put);
+            return MessageTables.of(node.parts().queues());
         });
         long wanted =
                 queues.values().stream().filter(stats -> stats.ready() > 0).count();

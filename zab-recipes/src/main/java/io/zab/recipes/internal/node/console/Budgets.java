@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.process.Engine;
@@ -61,15 +62,14 @@ public final class Budgets {
                 quotas.size());
     }
 
-    /** Returns the highest share of its quota that a namespace uses; 0 without quotas. */
+    /** Returns the highest share of its quota that a namespace uses; 0 without quotas, and NaN on a client. */
     public static double fullestQuota(Coordination zab) {
-        RecipeClient client = Engine.of(zab).client();
-        return client.callLocked(() -> {
-            double share = 0;
-            for (var row : client.state().budget().quotas()) {
-                share = Math.max(share, client.state().usage().of(row.key()) / Math.max(1.0, row.value()));
-            }
-            return share;
-        });
+        return RecipeNode.find(zab).map(node -> node.client().callLocked(() -> fullestQuota(node.state()))).orElse(Double.NaN);
+}
+
+private static double fullestQuota(ReplicatedState state) {
+double share = 0;
+for (var row : state.budget().quotas()) { share = Math.max(share, state.usage().of(row.key()) / Math.max(1.0, row.value())); }
+return share;
     }
 }

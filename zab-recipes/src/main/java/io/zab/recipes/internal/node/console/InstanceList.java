@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.Peers;
@@ -90,30 +91,30 @@ final class InstanceList {
 
     private InstanceList() {}
 
-    static Stream<Row> read(Engine engine) {
-        RecipeClient client = engine.client();
+    static Stream<Row> read(RecipeNode node) {
+        RecipeClient client = node.client();
         InstanceList list = new InstanceList();
-        client.runLocked(() -> list.addMembers(client.state()));
-        for (var job : client.callLocked(engine.jobState()::jobs)) {
+        client.runLocked(() -> list.addMembers(node.state()));
+        for (var job : client.callLocked(node.parts().jobs()::jobs)) {
             Member runner = list.byPeer.get((long) job.value().current().peer());
             if (runner != null && job.value().current().exists()) {
                 runner.add("job " + job.key(), 1);
             }
         }
-        for (var request : client.callLocked(engine.lockState()::requests)) {
+        for (var request : client.callLocked(node.parts().locks()::requests)) {
             if (request.value().token() != 0) {
                 String kind =
                         request.value().kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
                 list.add(request.key().session(), kind + " " + request.value().name(), 1);
             }
         }
-        QueueState queues = engine.queueState();
+        QueueState queues = node.parts().queues();
         client.runLocked(() -> queues.forEachQueue((name, stats) -> {
             if (stats.leased() > 0) {
                 queues.leases(name).forEach((session, count) -> list.add(session, "message of " + name, count));
             }
         }));
-        for (var item : client.callLocked(engine.workState()::items)) {
+        for (var item : client.callLocked(node.parts().work()::items)) {
             list.add(item.value().owner().session(), "item of " + item.value().group(), 1);
         }
         return list.byPeer.entrySet().stream().map(member -> member.getValue().row(member.getKey()));
@@ -153,9 +154,9 @@ final class InstanceList {
     }
 
     /** Lists the first instances that could not decode this revision. An error may quote the value. */
-    static List<Map<String, @Nullable Object>> rejections(RecipeClient client, Entry entry, boolean showsValues) {
+    static List<Map<String, @Nullable Object>> rejections(RecipeNode node, Entry entry, boolean showsValues) {
         List<Map<String, @Nullable Object>> found = new ArrayList<>();
-        for (var row : client.callLocked(client.state().instances()::byPeer)) {
+        for (var row : node.client().callLocked(node.state().instances()::byPeer)) {
             InstanceCommand.Describe instance = row.value().description();
             for (InstanceCommand.Rejection rejection : instance.rejections()) {
                 if (rejection.revision() == entry.revision()

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Refusal;
@@ -17,13 +18,15 @@ public final class LargestUser {
     private static final String OPENING = ". The largest user";
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private final RecipeNode node;
     private final RecipeClient client;
     private final Map<String, String> byNamespace = new HashMap<>();
     private long searchedAt;
     private long usedThen;
 
-    public LargestUser(RecipeClient client) {
-        this.client = client;
+    public LargestUser(RecipeNode node) {
+        this.node = node;
+this.client = node.client();
     }
 
     /**
@@ -44,7 +47,7 @@ public final class LargestUser {
     }
 
     private synchronized String sentence(String namespace) {
-        long used = client.callLocked(client.state()::usedBytes);
+        long used = client.callLocked(node.state()::usedBytes);
         long now = client.host().nanoTime();
         if (now - searchedAt > REUSE_NANOS || Math.abs(used - usedThen) > usedThen / 16) {
             byNamespace.clear();
@@ -55,7 +58,7 @@ public final class LargestUser {
     }
 
     private String search(String namespace) {
-        return Usage.under(client, new Namespace(namespace).prefix()).stream()
+        return Usage.under(node, new Namespace(namespace).prefix()).stream()
                 .max(Comparator.comparingLong(Usage::bytes))
                 .map(user -> OPENING + (namespace.isEmpty() ? " in the cluster" : " in this namespace") + " is "
                         + Checks.quote(user.name() + (user.isPrefix() ? "*" : "")) + ", with " + user.bytes()

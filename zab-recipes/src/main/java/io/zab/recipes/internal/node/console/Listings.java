@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import static io.zab.recipes.internal.node.console.Row.object;
 import static io.zab.recipes.internal.node.console.Row.sortable;
 import static io.zab.recipes.internal.node.console.Row.stream;
@@ -61,20 +62,20 @@ public final class Listings {
         }
     }
 
-    private final Engine engine;
+    private final RecipeNode node;
     private final RecipeClient client;
     private final boolean showsValues;
 
     public Listings(Coordination zab, boolean showsValues) {
-        this.engine = Engine.of(zab);
-        this.client = engine.client();
+        this.node = RecipeNode.of(zab);
+        this.client = node.client();
         this.showsValues = showsValues;
     }
 
     /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
         if (list.equals("budget")) {
-            return client.read(() -> true, current -> client.callLocked(() -> Budgets.describe(client.state())));
+            return client.read(() -> true, current -> client.callLocked(() -> Budgets.describe(node.state())));
         }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
@@ -82,7 +83,7 @@ public final class Listings {
             case "backlogs" -> afterRead(() -> queues(true));
             case "usage" -> afterRead(() -> usage(query.name));
             case "namespaces" -> afterRead(this::namespaces);
-            case "instances" -> afterRead(() -> InstanceList.read(engine));
+            case "instances" -> afterRead(() -> InstanceList.read(node));
             case "holds" -> afterRead(this::holds);
             case "dead", "messages" -> {
                 Checks.require(Checks.name("name", query.name));
@@ -90,10 +91,10 @@ public final class Listings {
             }
             case "settings" -> entries("", new ArrayList<>()).thenApply(all -> () -> settings(all));
             case "history" ->
-                engine.config()
+                node.engine().config()
                         .get(query.name)
                         .thenApply(entry -> entry.map(Entry::revision).orElse(0L))
-                        .thenCompose(current -> engine.config()
+                        .thenCompose(current -> node.engine().config()
                                 .history(query.name)
                                 .thenApply(all -> () -> history(all, query.id, current)));
             default ->
@@ -108,7 +109,7 @@ public final class Listings {
 
     /** Completes with what a purge would delete, and with the position {@code seen} that the purge needs. */
     public CompletableFuture<Map<String, @Nullable Object>> preview(Purge purge, Executor threads) {
-        return client.read(() -> true, current -> client).thenApplyAsync(purge::preview, threads);
+        return client.read(() -> true, current -> node).thenApplyAsync(purge::preview, threads);
     }
 
     private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
@@ -149,12 +150,12 @@ public final class Listings {
     }
 
     private Stream<Row> jobs() {
-        return stream(client.callLocked(engine.jobState()::jobs))
+        return stream(client.callLocked(node.parts().jobs()::jobs))
                 .map(job -> new Row(
                         job.key(),
                         job.key() + "\n" + job.value().past().failure(),
                         () -> client.callLocked(() ->
-                                        Optional.ofNullable(engine.jobState().status(job.key())))
+                                        Optional.ofNullable(node.parts().jobs().status(job.key())))
                                 .map(this::jobWithOwner)
                                 .orElse(null)));
     }
@@ -163,7 +164,7 @@ public final class Listings {
         Map<String, @Nullable Object> row = job(job);
         row.put(
                 "application",
-                client.callLocked(() -> engine.jobState().ownerOf(job.name()).name()));
+                client.callLocked(() -> node.parts().jobs().ownerOf(job.name()).name()));
         return row;
     }
 
@@ -198,7 +199,7 @@ public final class Listings {
     }
 
     private Stream<Row> queues(boolean longestFirst) {
-        return Backlog.read(engine).stream()
+        return Backlog.read(node).stream()
                 .map(each -> new Row(
                         longestFirst ? descending(each.messages(), each.queue()) : each.queue(),
                         each.queue(),
@@ -211,7 +212,7 @@ public final class Listings {
     }
 
     private Stream<Row> namespaces() {
-        return client.callLocked(() -> Map.copyOf(client.state().usage().all())).entrySet().stream()
+        return client.callLocked(() -> Map.copyOf(node.state().usage().all())).entrySet().stream()
                 .map(used -> new Row(
                         descending(used.getValue(), used.getKey()),
                         used.getKey(),
@@ -219,7 +220,7 @@ public final class Listings {
     }
 
     private Stream<Row> usage(String prefix) {
-        return Usage.under(client, prefix).stream().map(user -> {
+        return Usage.under(node, prefix).stream().map(user -> {
             String label = user.category().label() + " " + user.name();
             return new Row(
                     descending(user.bytes(), label),
@@ -256,7 +257,7 @@ public final class Listings {
 
     /** An id selects a message of the list {@code messages} even if it has died. */
     private Stream<Row> messages(Query query, boolean dead) {
-        MessageTables view = client.callLocked(() -> MessageTables.of(engine.queueState()));
+        MessageTables view = client.callLocked(() -> MessageTables.of(node.parts().queues()));
         return stream(view.messages())
                 .filter(row -> row.value().queue().equals(query.name) && (query.id == 0 || query.id == row.key()))
                 .filter(row -> row.value().status() == Message.Status.DEAD ? dead || query.id != 0 : !dead)
@@ -293,7 +294,7 @@ public final class Listings {
     private Stream<Row> holds() {
         Map<String, Integer> waiters = new HashMap<>();
         List<Row> rows = new ArrayList<>();
-        for (PersistentMap.Node<ClaimId, LockState.Request> row : client.callLocked(engine.lockState()::requests)) {
+        for (PersistentMap.Node<ClaimId, LockState.Request> row : client.callLocked(node.parts().locks()::requests)) {
             LockState.Request request = row.value();
             if (request.token() == 0) {
                 waiters.merge(request.name(), 1, Integer::sum);
@@ -309,7 +310,7 @@ public final class Listings {
 
     private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {
         synchronized (client) {
-            LockState.Request request = engine.lockState().request(claim);
+            LockState.Request request = node.parts().locks().request(claim);
             if (request == null) {
                 return null;
             }
@@ -319,23 +320,23 @@ public final class Listings {
                     "kind",
                     request.kind().name(),
                     "node",
-                    client.state().sessions().peerOf(claim).value(),
+                    node.state().sessions().peerOf(claim).value(),
                     "application",
-                    client.state().applications().of(claim.session()).name(),
+                    node.state().applications().of(claim.session()).name(),
                     "host",
-                    InstanceList.hostOf(client.state(), claim.session()),
+                    InstanceList.hostOf(node.state(), claim.session()),
                     "since",
                     Row.time(request.grantedAt()),
                     "waiters",
                     waiters,
                     "revoked",
-                    engine.lockState().isRevoked(claim));
+                    node.parts().locks().isRevoked(claim));
             return withLarge(row, "token", request.token());
         }
     }
 
     private CompletableFuture<List<Entry>> entries(String after, List<Entry> all) {
-        return engine.config().list("", after, Limits.PAGE_ENTRIES).thenCompose(page -> {
+        return node.engine().config().list("", after, Limits.PAGE_ENTRIES).thenCompose(page -> {
             all.addAll(page);
             return page.size() < Limits.PAGE_ENTRIES
                     ? CompletableFuture.completedFuture(all)
@@ -370,7 +371,7 @@ public final class Listings {
                 "ephemeral",
                 entry.isEphemeral(),
                 "rejections",
-                InstanceList.rejections(client, entry, showsValues));
+                InstanceList.rejections(node, entry, showsValues));
         return withValue(withLarge(row, "revision", entry.revision()), entry.value(), whole);
     }
 

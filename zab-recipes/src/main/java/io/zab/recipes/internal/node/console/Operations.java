@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import static io.zab.recipes.internal.node.console.Audit.cause;
 
@@ -36,12 +37,14 @@ public final class Operations {
     /** The prefix of the keys in which the server records the locks of its HTTP clients. */
     public static final String LOCK_MARKERS = ".locks/";
 
-    private final Engine engine;
+    private final RecipeNode node;
+private final Engine engine;
     private final ConfigStore config;
     private final String actor;
 
     public Operations(Coordination zab, String actor) {
-        this.engine = Engine.of(zab);
+        this.node = RecipeNode.of(zab);
+this.engine = node.engine();
         this.config = engine.config();
         this.actor = actor;
     }
@@ -162,7 +165,7 @@ public final class Operations {
     public CompletableFuture<Long> purge(Purge purge, long seen) {
         required(seen, "the value from the purge's preview");
         String action = "purge " + purge.category().label() + (purge.isPrefix() ? " with prefix" : " of");
-        return logged(action, purge.name(), purge.run(engine.client(), seen));
+        return logged(action, purge.name(), purge.run(node, seen));
     }
 
     // ---- Settings

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.format.command.Records;
@@ -61,21 +62,21 @@ public record Purge(Category category, String name, boolean isPrefix) {
         return new Purge(category, name + prefix, name.isEmpty());
     }
 
-    private Stream<Inventory.Item> matches(RecipeClient client, long seen) {
-        return Usage.items(client, category)
+    private Stream<Inventory.Item> matches(RecipeNode node, long seen) {
+        return Usage.items(node, category)
                 .filter(item ->
                         isPrefix ? item.name().startsWith(name) : item.name().equals(name))
                 .filter(item -> item.id() <= seen);
     }
 
     /** Describes what {@link #run} would delete now. */
-    public Map<String, @Nullable Object> preview(RecipeClient client) {
-        long seen = client.callLocked(client.state()::zxid);
+    public Map<String, @Nullable Object> preview(RecipeNode node) {
+        long seen = node.client().callLocked(node.state()::zxid);
         long count = 0;
         long bytes = 0;
         long inUse = 0;
         Set<String> examples = new LinkedHashSet<>();
-        for (Iterator<Inventory.Item> items = matches(client, seen).iterator(); items.hasNext(); ) {
+        for (Iterator<Inventory.Item> items = matches(node, seen).iterator(); items.hasNext(); ) {
             Inventory.Item item = items.next();
             if (!item.deletable()) {
                 inUse++;
@@ -97,12 +98,12 @@ public record Purge(Category category, String name, boolean isPrefix) {
      * Deletes the matches that are not newer than a preview, and completes with their number. Only one record is in flight,
      * so the renewals of sessions never wait behind more.
      */
-    public CompletableFuture<Long> run(RecipeClient client, long seen) {
-        return client.read(() -> true, current -> true).thenCompose(current -> {
+    public CompletableFuture<Long> run(RecipeNode node, long seen) {
+        return node.client().read(() -> true, current -> true).thenCompose(current -> {
             Run run = new Run(
-                    client,
+                    node,
                     category,
-                    matches(client, seen).filter(Inventory.Item::deletable).iterator());
+                    matches(node, seen).filter(Inventory.Item::deletable).iterator());
             run.proceed(0);
             return run.result;
         });
@@ -110,12 +111,12 @@ public record Purge(Category category, String name, boolean isPrefix) {
 
     private static final class Run {
         final CompletableFuture<Long> result = new CompletableFuture<>();
-        private final RecipeClient client;
+        private final RecipeNode node;
         private final Category category;
         private final Iterator<Inventory.Item> items;
 
-        Run(RecipeClient client, Category category, Iterator<Inventory.Item> items) {
-            this.client = client;
+        Run(RecipeNode node, Category category, Iterator<Inventory.Item> items) {
+            this.node = node;
             this.category = category;
             this.items = items;
         }
@@ -126,9 +127,9 @@ public record Purge(Category category, String name, boolean isPrefix) {
                 return;
             }
             byte[] record = Records.encode(new DeleteBatch(category, nextBatch()));
-            var unused = client.operation(
-                            completion -> client.proposeWithPriority(record, completion), Long.class::cast)
-                    .thenAcceptAsync(count -> proceed(deleted + count), client.host()::dispatch)
+            var unused = node.client().operation(
+                            completion -> node.client().proposeWithPriority(record, completion), Long.class::cast)
+                    .thenAcceptAsync(count -> proceed(deleted + count), node.client().host()::dispatch)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             result.completeExceptionally(deleted == 0 ? failure : stopped(deleted, failure));
@@ -147,7 +148,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
             List<DeleteBatch.Target> batch = new ArrayList<>();
             long free = Math.min(
                             RECORD_BYTES_MAX,
-                            client.settings().payloadBytesMax().getAsInt())
+                            node.client().settings().payloadBytesMax().getAsInt())
                     - OVERHEAD_BYTES;
             long freed = 0;
             do {

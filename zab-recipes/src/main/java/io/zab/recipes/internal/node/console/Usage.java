@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.state.Inventory;
@@ -21,17 +22,17 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
     private static final int GROUPS_MAX = 2_000;
 
     /** Lists the users whose names start with a prefix. It scans outside the client's monitor, in bounded memory. */
-    public static List<Usage> under(RecipeClient client, String prefix) {
+    public static List<Usage> under(RecipeNode node, String prefix) {
         List<Usage> all = new ArrayList<>();
         int from = prefix.length();
         for (Category category : Category.values()) {
             // Generated names are too many to read, so the grouping gets coarser until the list is short.
-            Collection<Usage> groups = sum(client, category, prefix, NAMES_MAX, String::length);
+            Collection<Usage> groups = sum(node, category, prefix, NAMES_MAX, String::length);
             if (groups.size() > NAMES_MAX) {
-                groups = sum(client, category, prefix, GROUPS_MAX, name -> endOfWord(name, from));
+                groups = sum(node, category, prefix, GROUPS_MAX, name -> endOfWord(name, from));
                 if (groups.size() > GROUPS_MAX || groups.stream().allMatch(group -> group.name.equals(prefix))) {
                     groups = sum(
-                            client,
+                            node,
                             category,
                             prefix,
                             Integer.MAX_VALUE,
@@ -45,9 +46,9 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
 
     /** Groups names by their start. It stops as soon as there are more than {@code max} groups. */
     private static Collection<Usage> sum(
-            RecipeClient client, Category category, String prefix, int max, ToIntFunction<String> length) {
+            RecipeNode node, Category category, String prefix, int max, ToIntFunction<String> length) {
         Map<String, Usage> groups = new TreeMap<>();
-        items(client, category)
+        items(node, category)
                 .filter(item -> item.name().startsWith(prefix))
                 .takeWhile(item -> groups.size() <= max)
                 .forEach(item -> groups.merge(
@@ -57,9 +58,9 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
         return groups.values();
     }
 
-    static Stream<Inventory.Item> items(RecipeClient client, Category category) {
-        return client.callLocked(
-                () -> client.state().deletions().inventory(category).items().get());
+    static Stream<Inventory.Item> items(RecipeNode node, Category category) {
+        return node.client().callLocked(
+                () -> node.state().deletions().inventory(category).items().get());
     }
 
     /** Skips the namespace, and the letters that follow it. */

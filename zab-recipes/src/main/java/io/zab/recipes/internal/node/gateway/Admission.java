@@ -47,7 +47,7 @@ public final class Admission {
         int weight;
     }
 
-    private final RecipeClient node;
+    private final RecipeClient process;
     private final SharedMemory queuedMemory;
     private final Map<Rights, Share> shares = new LinkedHashMap<>();
     private final Set<Share> turns = new LinkedHashSet<>();
@@ -56,9 +56,9 @@ public final class Admission {
     private int controlInFlight;
     private int weight;
 
-    Admission(RecipeClient node) {
-        this.node = node;
-        this.queuedMemory = new SharedMemory(node.host().heapBytes() / 8);
+    Admission(RecipeClient process) {
+        this.process = process;
+        this.queuedMemory = new SharedMemory(process.host().heapBytes() / 8);
     }
 
 
@@ -145,7 +145,7 @@ public final class Admission {
         weight += taken;
         share.weight += taken;
         controlInFlight += control;
-        node.host().propose(proposal.record(), lane, RecipeHost.NEVER, (result, failure) -> {
+        process.host().propose(proposal.record(), lane, RecipeHost.NEVER, (result, failure) -> {
             weight -= taken;
             share.weight -= taken;
             controlInFlight -= control;
@@ -177,7 +177,7 @@ public final class Admission {
             if (!urgentInFlight.contains(sender)) {
                 waiting.remove();
                 urgentInFlight.add(sender);
-                node.host().propose(proposal.record(), proposal.lane(), RecipeHost.NEVER, (result, failure) -> {
+                process.host().propose(proposal.record(), proposal.lane(), RecipeHost.NEVER, (result, failure) -> {
                     urgentInFlight.remove(sender);
                     proposal.completion().complete(result, failure);
                     pumpUrgent();

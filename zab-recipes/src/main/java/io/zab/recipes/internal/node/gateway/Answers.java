@@ -76,7 +76,7 @@ final class Answers {
         this.gateway = gateway;
         this.connection = connection;
         this.rights = rights;
-        this.scheduler = gateway.node.scheduler();
+        this.scheduler = gateway.process.scheduler();
     }
 
     /** Returns false if the frame breaks the protocol. */
@@ -183,7 +183,7 @@ final class Answers {
         release(question.standing ? 0 : question.charge);
         long began = scheduler.now();
         Refusal denial = CommandRules.check(question.query, rights);
-        Answer answer = denial != null ? Answer.refused(denial) : question.query.answer(gateway.engine);
+        Answer answer = denial != null ? Answer.refused(denial) : gateway.node.answer(question.query);
         long now = scheduler.now();
         busyNanos = Math.max(0, busyNanos - (began - busyAt) / PAUSE_FACTOR) + now - began;
         busyAt = now;

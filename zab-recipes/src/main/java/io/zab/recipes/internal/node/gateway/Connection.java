@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.SessionCommand;
@@ -67,7 +68,8 @@ final class Connection implements Gateway.Accepted {
     private record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {}
 
     private final Gateway gateway;
-    private final RecipeClient node;
+    private final RecipeNode node;
+private final RecipeClient process;
     private final Link link;
     private volatile @Nullable Caller caller;
     private volatile boolean standby;
@@ -86,6 +88,7 @@ final class Connection implements Gateway.Accepted {
     Connection(Gateway gateway, Link link) {
         this.gateway = gateway;
         this.node = gateway.node;
+this.process = gateway.process;
         this.link = link;
     }
 
@@ -131,7 +134,7 @@ final class Connection implements Gateway.Accepted {
                 throw new IOException("it is too large");
             }
             Frame frame = Frames.decode(bytes);
-            node.runLocked(() -> {
+            process.runLocked(() -> {
                 silentNanos = 0;
                 if (!handle(frame, bytes.length)) {
                     close(
@@ -140,7 +143,7 @@ final class Connection implements Gateway.Accepted {
                 }
             });
         } catch (IOException e) {
-            node.runLocked(() -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
+            process.runLocked(() -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
         }
     }
 
@@ -202,7 +205,7 @@ final class Connection implements Gateway.Accepted {
                 rights,
                 commands,
                 new Answers(gateway, this, rights),
-                Instant.ofEpochMilli(node.host().wallMillis()));
+                Instant.ofEpochMilli(process.host().wallMillis()));
         standby = hello.standby();
         phase = Phase.AUTHENTICATED;
         gateway.awaitBarrier(this);
@@ -212,26 +215,26 @@ final class Connection implements Gateway.Accepted {
         String cluster = gateway.clusterId.get();
         if (cluster == null) {
             close(Frame.Reason.UNAVAILABLE, "the server is not ready: it is still joining its cluster");
-        } else if (node.isActive(Feature.CLIENTS)) {
+        } else if (process.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             send(new Frame.Welcome(
                     Frame.PROTOCOL,
                     cluster,
-                    node.settings().self().value(),
+                    process.settings().self().value(),
                     zxid,
                     payloadBytesMax(),
                     caller().commands().windowBytes()));
         } else {
-            node.host().requestVersion();
+            process.host().requestVersion();
             close(
                     Frame.Reason.UNAVAILABLE,
                     "the cluster cannot serve clients yet, because "
-                            + node.host().describeInactiveVersion());
+                            + process.host().describeInactiveVersion());
         }
     }
 
     private int payloadBytesMax() {
-        return node.settings().payloadBytesMax().getAsInt() - ClientCommand.FORWARD_BYTES;
+        return process.settings().payloadBytesMax().getAsInt() - ClientCommand.FORWARD_BYTES;
     }
 
     private void attach(Frame.Attach attach) {
@@ -315,9 +318,9 @@ final class Connection implements Gateway.Accepted {
     private void explain(@Nullable Object result, Consumer<@Nullable Object> then) {
         String namespace = caller().hello().application().namespace();
         if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.MEMORY && !namespace.isEmpty()) {
-            node.host().dispatchInternal(() -> {
+            process.host().dispatchInternal(() -> {
                 Refusal explained = gateway.largestUser.explain(refusal, namespace);
-                node.runLocked(() -> then.accept(explained));
+                process.runLocked(() -> then.accept(explained));
             });
         } else {
             then.accept(result);
@@ -379,7 +382,7 @@ final class Connection implements Gateway.Accepted {
                 close(
                         Frame.Reason.UNAVAILABLE,
                         "the server is not ready: "
-                                + Objects.requireNonNullElse(node.host().notReadyReason(), "it has no quorum"));
+                                + Objects.requireNonNullElse(process.host().notReadyReason(), "it has no quorum"));
             } else if (isAttached() && failure == null) {
                 int window = caller().commands().windowBytes();
                 send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax(), window));
@@ -433,7 +436,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     private boolean maySend() {
-        if (node.host().isSuspended()) {
+        if (process.host().isSuspended()) {
             close(Frame.Reason.UNAVAILABLE, "the server is out of service until its state is repaired");
         } else if (link.queuedBytes() > BEHIND_BYTES_MAX + largestBatch) {
             close(Frame.Reason.UNAVAILABLE, "the client reads too slowly");
@@ -466,7 +469,7 @@ final class Connection implements Gateway.Accepted {
 
     @Override
     public void onClosed(String cause) {
-        node.runLocked(() -> close(Frame.Reason.UNAVAILABLE, cause));
+        process.runLocked(() -> close(Frame.Reason.UNAVAILABLE, cause));
     }
 
     void close(Frame.Reason reason, String why) {

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
@@ -44,8 +46,8 @@ public final class Gateway {
 
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    final Engine engine;
-    final RecipeClient node;
+    final RecipeNode node;
+    final RecipeClient process;
     final Supplier<@Nullable String> clusterId;
     final Function<String, @Nullable Rights> tokens;
     final Admission admission;
@@ -66,17 +68,17 @@ public final class Gateway {
      * @param clusterId the same on all servers, and different after a restore; null while the node does not know it
      * @param tokens returns null for an unknown token
      */
-    public Gateway(Engine engine, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
-        this.engine = engine;
-        this.node = engine.client();
+    public Gateway(RecipeNode node, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
+        this.node = node;
+        this.process = node.client();
         this.clusterId = clusterId;
         this.tokens = tokens;
-        this.admission = new Admission(node);
-        this.publisher = new Publisher(engine);
+        this.admission = new Admission(process);
+        this.publisher = new Publisher(node);
         this.largestUser = new LargestUser(node);
-        this.questionMemory = new SharedMemory(node.host().heapBytes() / 4);
-        node.runLocked(() -> {
-            node.observe(new StateListener() {
+        this.questionMemory = new SharedMemory(process.host().heapBytes() / 4);
+        process.runLocked(() -> {
+            process.observe(new StateListener() {
                 @Override
                 public void afterRecord() {
                     publisher.afterRecord();
@@ -97,7 +99,7 @@ public final class Gateway {
     }
 
     public Accepted accept(Link link) {
-        return node.callLocked(() -> {
+        return process.callLocked(() -> {
             Connection connection = new Connection(this, link);
             connections.add(connection);
             if (closed) {
@@ -109,18 +111,18 @@ public final class Gateway {
 
     /** Closes the connections whose token is gone or has other rights. Their clients connect again. */
     public void recheckTokens() {
-        node.runLocked(() -> List.copyOf(connections).forEach(Connection::recheckToken));
+        process.runLocked(() -> List.copyOf(connections).forEach(Connection::recheckToken));
     }
 
     public List<ClientInfo> clients() {
-        return node.callLocked(() -> connections.stream()
+        return process.callLocked(() -> connections.stream()
                 .filter(Connection::isAttached)
                 .map(Connection::describe)
                 .toList());
     }
 
     public void close() {
-        node.runLocked(() -> {
+        process.runLocked(() -> {
             closed = true;
             closeAll("the server is stopping");
         });
@@ -158,9 +160,9 @@ public final class Gateway {
         if (connections.size() < BATCHING_CONNECTIONS) {
             awaitBarrier(connection);
         } else if (batch.add(connection) && batch.size() == 1) {
-            batchDueAt = node.scheduler().now() + BATCH_NANOS;
-            node.scheduler().at(batchDueAt, this::flushBatch);
-        } else if (node.scheduler().now() >= batchDueAt) {
+            batchDueAt = process.scheduler().now() + BATCH_NANOS;
+            process.scheduler().at(batchDueAt, this::flushBatch);
+        } else if (process.scheduler().now() >= batchDueAt) {
             flushBatch(); // The alarm may wait behind thousands of the node's own.
         }
     }
@@ -181,16 +183,16 @@ public final class Gateway {
         List<RecipeHost.Completion> covered =
                 awaitingBarrier.stream().map(Connection::onBarrierBegun).toList();
         awaitingBarrier.clear();
-        node.host()
+        process.host()
                 .readBarrier(
                         MountHost.Lane.CONTROL,
-                        node.settings().timeouts().followerTimeout().multipliedBy(2),
+                        process.settings().timeouts().followerTimeout().multipliedBy(2),
                         (reached, failure) -> {
                             covered.forEach(each -> each.complete(reached, failure));
                             if (failure == null) {
                                 read();
                             } else {
-                                node.scheduler().after(Admission.RETRY_NANOS, this::read);
+                                process.scheduler().after(Admission.RETRY_NANOS, this::read);
                             }
                         });
     }
@@ -202,7 +204,7 @@ public final class Gateway {
         if (closed) {
             return;
         }
-        long gap = 2 * node.settings().timeouts().heartbeat().toNanos();
+        long gap = 2 * process.settings().timeouts().heartbeat().toNanos();
         Set<String> attaching = new TreeSet<>();
         for (Connection connection : List.copyOf(connections)) {
             connection.countSilence(gap);
@@ -212,21 +214,21 @@ public final class Gateway {
         }
         // This finds the clients of an earlier process, and those whose link ended during the attach.
         Clients clients = node.state().clients();
-        for (int id : clients.attachedTo(node.settings().self().value())) {
+        for (int id : clients.attachedTo(process.settings().self().value())) {
             Clients.Row row = Objects.requireNonNull(clients.get(id));
             if (!publisher.serves(id) && !attaching.contains(row.key())) {
                 detach(id, row.generation());
             }
         }
-        node.scheduler().after(gap, this::patrol);
+        process.scheduler().after(gap, this::patrol);
     }
 
     void detach(int client, long generation) {
-        if (node.state().clients().isAttached(client, generation) && !node.isClosed()) {
+        if (node.state().clients().isAttached(client, generation) && !process.isClosed()) {
             var detach = new ClientCommand.Detach(client, generation);
             admission.urgently(detach, detach, (result, failure) -> {
                 if (failure != null) {
-                    node.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));
+                    process.scheduler().after(Admission.RETRY_NANOS, () -> detach(client, generation));
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.ClaimId;
@@ -33,7 +34,7 @@ public final class Publisher {
 
     private record Changes(List<View> views, List<Long> prefixes) {}
 
-    private final Engine engine;
+    private final RecipeNode node;
     private final ReplicatedState state;
     private final Views views;
     private final Map<Integer, Served> byClient = new LinkedHashMap<>();
@@ -42,10 +43,10 @@ public final class Publisher {
     private final PrefixIndex<Answers.Question> byPrefix = new PrefixIndex<>();
     private long published;
 
-    public Publisher(Engine engine) {
-        this.engine = engine;
-        this.state = engine.client().state();
-        this.views = engine.client().views();
+    public Publisher(RecipeNode node) {
+        this.node = node;
+        this.state = node.state();
+        this.views = node.client().views();
     }
 
     boolean serves(int client) {
@@ -131,7 +132,7 @@ public final class Publisher {
         if (byClient.isEmpty()) {
             return;
         }
-        List<String> keys = ConfigViews.changedKeys(engine.configState());
+        List<String> keys = ConfigViews.changedKeys(node.parts().config());
         Map<Connection, Changes> changed = new LinkedHashMap<>();
         Function<Connection, Changes> changes = connection ->
                 changed.computeIfAbsent(connection, any -> new Changes(new ArrayList<>(), new ArrayList<>()));
@@ -147,8 +148,8 @@ public final class Publisher {
         published = state.zxid();
 
         keys.forEach(key -> answerAgain(key, Query.Versions.class));
-        engine.lockState().changedNames().forEach(name -> answerAgain(name, Query.LeaderOf.class));
-        String opened = engine.latchState().justOpened();
+        node.parts().locks().changedNames().forEach(name -> answerAgain(name, Query.LeaderOf.class));
+        String opened = node.parts().latches().justOpened();
         if (opened != null) {
             answerAgain(opened, Query.Remaining.class);
         }

@@ -17,15 +17,13 @@ import java.util.concurrent.CompletableFuture;
 /** One barrier. Any thread. */
 public final class BarrierHandle implements Barrier {
     private final RecipeClient client;
-    private final BarrierState barriers;
     private final String name;
     private final int parties;
 
-    public BarrierHandle(RecipeClient client, BarrierState barriers, String name, int parties) {
+    public BarrierHandle(RecipeClient client, String name, int parties) {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of parties", parties, 1, Limits.PARTIES)));
         this.client = client;
-        this.barriers = barriers;
         this.name = name;
         this.parties = parties;
     }

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.process.config;
 
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.remote.SettingSubscriptions;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
@@ -43,23 +45,22 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration store of one node. Any thread. */
+/** The configuration store of one process. Any thread. */
 public final class ConfigHandle implements ConfigStore {
     private final RecipeClient client;
-    private final ConfigState store;
+    final KeyReads keys;
     private final Watches watches;
     private final Registrations registrations;
-    private final SettingSubscriptions subscriptions;
     private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
     /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
     private int commitsAwaitingSession;
 
-    public ConfigHandle(RecipeClient client, ConfigState store) {
+    public ConfigHandle(RecipeClient client) {
         this.client = client;
-        this.store = store;
-        this.watches = new Watches(client, store);
-        this.registrations = new Registrations(client, store);
-        this.subscriptions = new SettingSubscriptions(client.views());
+        this.keys = client.views().keys();
+        this.watches = new Watches(client, keys);
+        this.registrations = new Registrations(client);
+        
     }
 
     @Override
@@ -73,17 +74,7 @@ public final class ConfigHandle implements ConfigStore {
         if (refusal != null || client.isClosed()) {
             return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
         }
-        if (client.isRemote()) {
-            return client.operation(
-                    completion -> client.runLocked(() -> client.views()
-                            .fetch(
-                                    new Query.Versions(key, 1),
-                                    RecipeClient.onAnswer(completion, answer -> completion.complete(answer, null)))),
-                    answer -> ConfigView.excerpt((Answer) answer).get(key));
-        }
-        return client.host().isSuspended()
-                ? ZabFuture.failed(RecipeClient.suspendedException())
-                : ZabFuture.completed(localView().get(key));
+        return keys.getLocal(key);
     }
 
     @Override
@@ -101,14 +92,9 @@ public final class ConfigHandle implements ConfigStore {
         return read(Checks.name("key", key), new Query.Versions(key, Limits.KEY_VERSIONS), view -> view.history(key));
     }
 
-    /** @param query selects what the reader needs. A node reads its whole store instead, without the monitor */
-    <T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
-        if (refusal != null) {
-            return ZabFuture.failed(refusal.toException());
-        }
-        return client.isRemote()
-                ? client.query(query, answer -> reader.apply(ConfigView.excerpt(answer)))
-                : client.read(store::view, view -> reader.apply((ConfigView) view));
+    /** See {@link KeyReads#read}. */
+<T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
+return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(query, reader);
     }
 
     @Override
@@ -210,69 +196,27 @@ public final class ConfigHandle implements ConfigStore {
         Checks.require(Checks.name("key", key));
         Codec<T> checked = new MismatchWarningCodec<>(codec, "The setting " + Checks.quote(key));
         LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, checked, defaultValue);
-        if (client.isRemote()) {
-            client.runLocked(() -> subscriptions.add(key, setting));
-        }
+        keys.follow(key, setting);
         return setting;
     }
 
-    void reportRejection(String key, long revision, String error) {
+    String fullKey(Namespace namespace, String key) { return client.fullName(namespace, key); }
+
+void reportRejection(String key, long revision, String error) {
         client.runLocked(() -> client.description().onSettingRejected(key, revision, error));
     }
 
-    public boolean hasLocalKey(String key) {
-        return localView().get(key).isPresent();
-    }
 
-    boolean isRemote() {
-        return client.isRemote();
-    }
 
-    boolean isReadyClient() {
-        return isRemote() && client.host().notReadyReason() == null;
-    }
 
     boolean isSuspended() {
         return client.host().isSuspended();
     }
 
-    /** Returns whether this is a client that has had a server. */
-    boolean hasConnected() {
-        return isRemote() && client.callLocked(() -> client.views().zxid()) != 0;
-    }
 
-    /** Throws unless a server has answered the subscription of a setting. */
-    @SuppressWarnings("ReferenceEquality") // The answer for an absent key may equal NONE.
-    void requireReceived(String key) {
-        if (followed(key) == Answer.NONE) {
-            throw client.isClosed()
-                    ? client.closedException()
-                    : new NotAppliedException("This client has not received the setting " + Checks.quote(key)
-                            + ", because no server has answered. Try again, and keep settings in fields");
-        }
-    }
 
-    private Answer followed(String key) {
-        return client.callLocked(() -> client.views().followed(new Query.Versions(key, Limits.KEY_VERSIONS)));
-    }
 
-    /** Returns the versions of a setting's key, newest first. */
-    List<Version> versionsOfSetting(String key) {
-        if (client.isRemote()) {
-            Answer answer = followed(key);
-            Checks.require(answer.refusal());
-            List<Version> versions = answer.all(View.KeyVersion.class)
-                    .map(View.KeyVersion::version)
-                    .toList();
-            return versions.isEmpty() ? List.of(Version.ABSENT) : versions;
-        }
-        KeyHistory history = localView().keys().get(key);
-        return history == null ? List.of(Version.ABSENT) : history.versions();
-    }
 
-    private ConfigView localView() {
-        return client.callLocked(store::view);
-    }
 
     private final class Builder implements Txn {
         private final List<Operation> operations = new ArrayList<>();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Derives a setting from the key's replicated history, and decodes it again only when the key has changed. It registers
  * nothing unless it has a listener. Any thread.
  */
-final class LiveSetting<T> implements Setting<T> {
+public final class LiveSetting<T> implements Setting<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     /** Shared by a node's settings, so that without a quorum only one of them waits for the deadline. */
@@ -79,12 +79,9 @@ final class LiveSetting<T> implements Setting<T> {
         if (hasWaited) {
             return;
         }
-        // A node that has been connected has a copy of every key, so a client must not use the default instead.
-        boolean needsAnswer = store.hasConnected();
+        Runnable check = store.keys.checkAfterFirstRead(key);
         boolean waited = readFirst();
-        if (needsAnswer) {
-            store.requireReceived(key);
-        }
+        check.run();
         if (waited) {
             hasWaited = true;
         }
@@ -93,8 +90,7 @@ final class LiveSetting<T> implements Setting<T> {
     /** Returns false if an interrupt has ended the wait. */
     private boolean readFirst() {
         CompletableFuture<?> read = store.get(key);
-        if (store.isReadyClient()) {
-            // A client has no copy of the key, so an interrupt or an earlier failure would yield the default.
+        if (store.keys.mustAwaitFirstRead()) {
             try {
                 read.join();
             } catch (CompletionException e) {
@@ -127,7 +123,8 @@ final class LiveSetting<T> implements Setting<T> {
 
     private State<T> current() {
         State<T> known = cached;
-        List<Version> versions = store.versionsOfSetting(key);
+        List<Version> stored = store.keys.versions(key);
+List<Version> versions = stored.isEmpty() ? List.of(Version.ABSENT) : stored;
         Reference.reachabilityFence(this); // See SettingSubscriptions.
         if (store.isSuspended() || versions.get(0).equals(known.version())) {
             return known;
@@ -193,7 +190,7 @@ final class LiveSetting<T> implements Setting<T> {
         public void onReset(List<Entry> entries) {
             hasWaited = true;
             State<T> state = current();
-            if (store.isRemote()) {
+            if (!store.keys.versionsLeadWatches()) {
                 // The subscription may be behind the watch, which does not repeat what its reset contains.
                 Optional<Entry> entry =
                         entries.stream().filter(each -> each.key().equals(key)).findFirst();

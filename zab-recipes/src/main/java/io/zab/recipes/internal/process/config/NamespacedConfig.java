@@ -25,16 +25,16 @@ import java.util.concurrent.CompletableFuture;
 public final class NamespacedConfig implements ConfigStore {
     private final ConfigHandle store;
     private final Namespace namespace;
-    private final ShadowedNames names;
+    
 
-    public NamespacedConfig(ConfigHandle store, Namespace namespace, ShadowedNames names) {
+    public NamespacedConfig(ConfigHandle store, Namespace namespace) {
         this.store = store;
         this.namespace = namespace;
-        this.names = names;
+        
     }
 
     private String full(String key) {
-        return names.resolve(namespace, key);
+        return store.fullKey(namespace, key);
     }
 
     private String fullPrefix(String prefix) {

@@ -33,16 +33,14 @@ final class Registrations implements StateListener {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RecipeClient client;
-    private final ConfigState store;
     private final Set<Key> keys = new LinkedHashSet<>();
     /** The open registrations of each key, oldest first. */
     private final Map<String, List<Key>> byKey = new TreeMap<>();
 
     private long count;
 
-    Registrations(RecipeClient client, ConfigState store) {
+    Registrations(RecipeClient client) {
         this.client = client;
-        this.store = store;
         client.observe(this);
     }
 

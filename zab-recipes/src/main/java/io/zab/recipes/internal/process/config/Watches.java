@@ -43,14 +43,14 @@ final class Watches implements StateListener {
     private static final long UNCHANGED = -1;
 
     private final RecipeClient client;
-    private final ConfigState store;
+    private final KeyReads keys;
     private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
     /** Every cursor has been notified of the changes under its prefix up to this zxid. */
     private volatile long checked;
 
-    Watches(RecipeClient client, ConfigState store) {
+    Watches(RecipeClient client, KeyReads keys) {
         this.client = client;
-        this.store = store;
+        this.keys = keys;
         client.observe(this);
     }
 
@@ -61,7 +61,7 @@ final class Watches implements StateListener {
             client.requireOpen();
             client.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
             cursors.add(prefix, cursor);
-            if (client.isRemote() || afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
+            if (keys.store() == null || afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
                 cursor.awaitCurrentState();
             } else {
                 cursor.begin();
@@ -72,7 +72,7 @@ final class Watches implements StateListener {
 
     @Override
     public void afterRecord() {
-        ConfigView.Revision changed = store.lastRevision();
+        ConfigView.Revision changed = keys.lastRevision();
         if (changed != null) {
             Set<String> prefixes = new LinkedHashSet<>();
             collectPrefixes(changed, prefixes);
@@ -83,8 +83,8 @@ final class Watches implements StateListener {
 
     @Override
     public void afterRestore() {
-        ConfigView view = store.view();
-        if (checked < view.trimmedThrough() || client.host().isSuspended() || client.isRemote()) {
+        ConfigView view = keys.store();
+        if (view == null || checked < view.trimmedThrough() || client.host().isSuspended()) {
             cursors.all().forEach(Cursor::onChange);
         } else {
             Set<String> prefixes = new LinkedHashSet<>();
@@ -170,8 +170,9 @@ final class Watches implements StateListener {
             needsReset |= inDoubt;
             inDoubt = false;
             long seen = revision();
-            // Waiting for a revision that the cluster has not reached would skip the changes before it.
-            needsReset = needsReset || seen > checked || store.view().mayHaveLost(seen);
+ConfigView store = keys.store();
+// Waiting for a revision that the cluster has not reached would skip the changes before it.
+            needsReset = needsReset || seen > checked || (store != null && store.mayHaveLost(seen));
             changedAfter = UNCHANGED;
             proceed(!needsReset && seen == checked);
         }
@@ -203,29 +204,18 @@ final class Watches implements StateListener {
                 return;
             }
             changedAfter = UNCHANGED;
-            if (client.isRemote()) {
-                fetchTurn();
-            } else {
-                dispatchTurn(store.view(), true);
-            }
+            keys.fetchTurn(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
+if (result instanceof KeyReads.Turn turn) {
+needsReset = turn.reset();
+dispatchTurn(turn.view(), turn.isLatest());
+} else if (result == null) {
+client.scheduler().after(RETRY_NANOS, () -> proceed(false));
+} else {
+close(); // The server has refused the prefix, which the subscription logs.
+}
+});
         }
 
-        private void fetchTurn() {
-            client.views().fetch(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
-                if (!(result instanceof Answer answer)) {
-                    client.scheduler().after(RETRY_NANOS, () -> proceed(false));
-                    return;
-                }
-                // The server has refused the prefix if the answer has no position. The subscription logs that.
-                answer.first(View.WatchPosition.class)
-                        .ifPresentOrElse(
-                                reached -> {
-                                    needsReset = reached.reset();
-                                    dispatchTurn(ConfigView.excerpt(answer), !reached.more());
-                                },
-                                this::close);
-            });
-        }
 
         private void dispatchTurn(ConfigView view, boolean isLatest) {
             client.host().dispatch(() -> {

@@ -12,13 +12,11 @@ import java.util.concurrent.CompletableFuture;
 /** One counter. Any thread. */
 public final class CounterHandle implements Counter {
     private final RecipeClient client;
-    private final CounterState counters;
     private final String name;
 
-    public CounterHandle(RecipeClient client, CounterState counters, String name) {
+    public CounterHandle(RecipeClient client, String name) {
         Checks.require(Checks.name("name", name));
         this.client = client;
-        this.counters = counters;
         this.name = name;
     }
 

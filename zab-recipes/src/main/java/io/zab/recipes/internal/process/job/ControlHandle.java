@@ -112,7 +112,7 @@ public class ControlHandle implements JobControl {
                         // The job may be removed before the record is applied.
                         boolean guarded = mustExist
                                 && action == Action.PAUSE
-                                && (client.isRemote() || client.state().has(Feature.PAUSE_EXISTING));
+                                && client.views().has(Feature.PAUSE_EXISTING);
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
                         propose(Records.encode(command), completion);
                     }

@@ -14,7 +14,6 @@ import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.ReleaseWaits;
 import io.zab.recipes.internal.process.Scheduler;
-import io.zab.recipes.internal.process.SharedClock;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.job.JobState;
 import java.time.Duration;
@@ -33,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The job runners of one node, and what they share. All methods run under the client's monitor. */
-public final class Jobs implements StateListener, SharedClock {
+public final class Jobs implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CONFLICT_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -48,7 +47,6 @@ public final class Jobs implements StateListener, SharedClock {
     private record Deferred(List<Runnable> actions, Scheduler.Alarm deadline) {}
 
     final RecipeClient client;
-    final JobState state;
     final VoterClock clock;
     final Slots slots;
     final ReleaseWaits releases;
@@ -63,11 +61,10 @@ public final class Jobs implements StateListener, SharedClock {
     private boolean clockLent;
     private Scheduler.@Nullable Alarm clientClockEnd;
 
-    public Jobs(RecipeClient client, JobState state) {
+    public Jobs(RecipeClient client) {
         this.client = client;
-        this.state = state;
         this.slots = new Slots(client.scheduler());
-        this.clock = new VoterClock(client, state, () -> all().forEach(RunnerClient::advance));
+        this.clock = client.views().newClock(() -> all().forEach(RunnerClient::advance));
         client.observe(this);
         this.releases = new ReleaseWaits(client, "run");
     }
@@ -169,15 +166,15 @@ public final class Jobs implements StateListener, SharedClock {
         stopClockIfUnused();
     }
 
-    @Override
-    public OptionalLong readClock() {
+    /** Returns the voters' Unix milliseconds for another recipe; empty until they have been measured. */
+public OptionalLong readClock() {
         clockLent = true;
         clock.start();
         return clock.isKnown() ? OptionalLong.of(clock.now()) : OptionalLong.empty();
     }
 
-    @Override
-    public void releaseClock() {
+    /** Lets the measurements stop until the next {@link #readClock}. */
+public void releaseClock() {
         clockLent = false;
         stopClockIfUnused();
     }
@@ -268,7 +265,7 @@ public final class Jobs implements StateListener, SharedClock {
             nextWarningAt = now + WARNING_GAP_NANOS;
             LOG.warn(
                     "This {} cannot run {} yet, and keeps trying: {}",
-                    client.isRemote() ? "client" : "node",
+                    client.host().kind().noun,
                     JobRow.named(name),
                     problem);
         }

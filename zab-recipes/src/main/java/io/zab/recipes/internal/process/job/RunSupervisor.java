@@ -46,7 +46,6 @@ final class RunSupervisor {
     }
 
     private final RecipeClient client;
-    private final JobState state;
     private final String name;
     private final JobOptions options;
     private final TaskStarter starter;
@@ -71,7 +70,6 @@ final class RunSupervisor {
             EndListener listener,
             Runnable onAbandonedTaskEnd) {
         this.client = jobs.client;
-        this.state = jobs.state;
         this.name = name;
         this.options = options;
         this.starter = starter;

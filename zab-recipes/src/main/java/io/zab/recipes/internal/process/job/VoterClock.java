@@ -26,11 +26,10 @@ import org.slf4j.LoggerFactory;
  * The wall-clock time by which jobs are due: the time that a majority of the voters has reached. So a minority of wrong
  * clocks has no effect, even if it includes the leader's and this node's own.
  *
- * <p>A node with runners asks the voters for their clocks through the log, and carries the result forward on its
- * monotonic clock. A report is older than its arrival, so a delay can make the result late but not early. All methods
- * run under the client's monitor.
+ * <p>A subclass measures that time, and this class carries the result forward on the monotonic clock. A report is older than
+ * its arrival, so a delay can make the result late but not early. All methods run under the process's monitor.
  */
-final class VoterClock {
+public abstract class VoterClock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     /** Clocks that differ by no more than this count as equal. */
     private static final long TOLERANCE_MILLIS = 250;
@@ -38,38 +37,25 @@ final class VoterClock {
     /** A smaller correction is not worth waking every runner. */
     private static final long CHANGE_MILLIS = 20;
 
-    private static final long JUMP_MILLIS = 1_000;
     private static final long WARN_MILLIS = 5_000;
-    private static final long SERVER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_MIN_MILLIS = TimeUnit.SECONDS.toMillis(2);
     private static final long REPEAT_MAX_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** An offset is a wall-clock time minus this node's monotonic time. The true one is at most {@code delay} more. */
-    private record Sample(long offset, long delay) {}
+    public record Sample(long offset, long delay) {}
 
-    private static final class Round {
-        final long id;
-        final long beganAt;
-        final Map<Integer, Sample> samples = new HashMap<>();
-        /** Whether the question has been applied. Earlier reports may come from a replay of the log. */
-        boolean open;
 
-        Round(long id, long beganAt) {
-            this.id = id;
-            this.beganAt = beganAt;
-        }
-    }
-
-    private final RecipeClient client;
-    private final JobState jobs;
+    protected final RecipeClient client;
     private final Runnable onChange;
     private Scheduler.@Nullable Alarm watch;
-    private @Nullable Round round;
-    private Map<Integer, Sample> lastSamples = Map.of();
-    private long rounds;
     private boolean known;
     private long offset;
+
+/** The id of the measurement in progress, or null. */
+private @Nullable Long round;
+
+private long rounds;
     /** The offset of {@link #now} at the last call of {@link #onChange}. */
     private long announcedOffset;
 
@@ -78,17 +64,14 @@ final class VoterClock {
     private long repeatAfter;
     private long backOff = REPEAT_MIN_MILLIS;
     private boolean warned;
-    private boolean reporting;
-    private boolean askedAgain;
 
     /** @param onChange called after the first measurement, and after each that changes the time */
-    VoterClock(RecipeClient client, JobState jobs, Runnable onChange) {
+    protected VoterClock(RecipeClient client, Runnable onChange) {
         this.client = client;
-        this.jobs = jobs;
         this.onChange = onChange;
     }
 
-    boolean isKnown() {
+    protected final boolean isKnown() {
         return known;
     }
 
@@ -99,15 +82,15 @@ final class VoterClock {
         return bounded(Math.abs(own - measured) <= TOLERANCE_MILLIS ? own : measured);
     }
 
-    long measured() {
+    protected final long measured() {
         return steadyMillis() + offset;
     }
 
-    private static long bounded(long time) {
+    protected static long bounded(long time) {
         return Math.max(0, Math.min(JobRow.TIME_MAX, time));
     }
 
-    private long steadyMillis() {
+    protected final long steadyMillis() {
         return TimeUnit.NANOSECONDS.toMillis(client.scheduler().now());
     }
 
@@ -130,7 +113,7 @@ final class VoterClock {
     }
 
     /** Measures again soon, because another node seems to have a different time. */
-    void remeasureSoon() {
+    protected final void remeasureSoon() {
         repeatAfter = Math.min(repeatAfter, REPEAT_MIN_MILLIS);
     }
 
@@ -145,86 +128,23 @@ final class VoterClock {
         }
     }
 
-    // ---- Asking
-
     private void measure() {
-        Round begun = new Round(client.settings().processId() + ++rounds, steadyMillis());
-        round = begun;
-        if (client.isRemote()) {
-            askServer(begun);
-        } else {
-            ask(begun);
-        }
-    }
+round = client.settings().processId() + ++rounds;
+begin(round);
+}
 
-    /** A client takes the time that its server has measured. That writes nothing, so it asks often. */
-    private void askServer(Round asked) {
-        long began = steadyMillis();
-        client.views().fetch(new Query.Time(), (result, failure) -> {
-            if (!asked.equals(round)) {
-                return;
-            }
-            if (result instanceof Answer answer && !answer.isEmpty()) {
-                long now = steadyMillis();
-                adopt(asked, List.of(new Sample(bounded(answer.amount()) - now, now - began)), 1);
-                remeasureSoon();
-            } else {
-                client.scheduler().after(SERVER_RETRY_NANOS, () -> askServer(asked));
-            }
-        });
-    }
+/** Begins a measurement, which ends with {@link #adopt} unless the clock stops. */
+protected abstract void begin(long id);
 
-    private void ask(Round asked) {
-        long wait = client.settings().timeouts().followerTimeout().toNanos();
-        propose(
-                new JobCommand.AskTime(asked.id),
-                client.settings().proposeTimeout(),
-                (result, failure) -> client.scheduler().after(wait, () -> {
-                    if (asked.equals(round) && !conclude(asked, false)) {
-                        ask(asked);
-                    }
-                }));
-    }
+protected final boolean isMeasuring(long id) { return round != null && round == id; }
 
-    void afterRecord() {
-        JobCommand command = jobs.takeTimeCommand();
-        Round current = round;
-        if (command instanceof JobCommand.AskTime ask) {
-            reportLater();
-            if (current != null && current.id == ask.round()) {
-                current.open = true;
-            }
-        } else if (command instanceof JobCommand.ReportTime report && current != null && current.open) {
-            long now = steadyMillis();
-            current.samples.put(
-                    client.state().proposer(), new Sample(bounded(report.time()) - now, now - current.beganAt));
-            conclude(current, true);
-        } else if (command instanceof JobCommand.ReportTime report && known) {
-            // A report for another node shows whether that voter's clock has been set since the last round.
-            Sample last = lastSamples.get(client.state().proposer());
-            long expected = steadyMillis() + (last == null ? offset : last.offset);
-            if (Math.abs(bounded(report.time()) - expected) > JUMP_MILLIS) {
-                remeasureSoon();
-            }
-        }
-    }
+protected void afterRecord() {}
 
-    /** Ends the round if all voters, or else a majority, have reported. Returns whether it did. */
-    private boolean conclude(Round ending, boolean needsAll) {
-        Set<Integer> voters = client.host().voters();
-        int majority = voters.size() / 2 + 1;
-        List<Sample> samples = voters.stream()
-                .filter(ending.samples::containsKey)
-                .map(ending.samples::get)
-                .toList();
-        if (samples.size() < majority || (needsAll && samples.size() < voters.size())) {
-            return false;
-        }
-        adopt(ending, samples, majority);
-        return true;
-    }
 
-    private void adopt(Round ending, List<Sample> samples, int majority) {
+
+
+
+    protected final void adopt( List<Sample> samples, int majority) {
         // If a majority of the clocks is right, the true time lies between these bounds.
         long earliest = samples.stream().mapToLong(Sample::offset).sorted().toArray()[samples.size() - majority];
         long latest = samples.stream()
@@ -238,7 +158,7 @@ final class VoterClock {
         repeatAfter = precise ? REPEAT_MAX_MILLIS : backOff;
         backOff = precise ? REPEAT_MIN_MILLIS : Math.min(REPEAT_MAX_MILLIS, 2 * backOff);
         measuredAt = steadyMillis();
-        lastSamples = ending.samples;
+        
         long change = now() - measuredAt - announcedOffset;
         boolean first = !known;
         known = true;
@@ -264,36 +184,8 @@ final class VoterClock {
         warned = wrong;
     }
 
-    // ---- Reporting
+    
 
-    /** One report answers all questions that were applied before it was made. */
-    private void reportLater() {
-        askedAgain = true;
-        if (!reporting) {
-            reporting = true;
-            client.scheduler().after(0, () -> client.gate(Feature.JOBS).whenOpen(this::report));
-        }
-    }
 
-    private void report(@Nullable RuntimeException closed) {
-        askedAgain = false;
-        if (closed != null
-                || !client.host().voters().contains(client.settings().self().value())) {
-            reporting = false;
-            return;
-        }
-        propose(
-                new JobCommand.ReportTime(client.host().wallMillis()),
-                client.settings().timeouts().followerTimeout(),
-                (result, failure) -> {
-                    reporting = false;
-                    if (askedAgain) {
-                        reportLater();
-                    }
-                });
-    }
 
-    private void propose(JobCommand command, Duration deadline, RecipeHost.Completion completion) {
-        client.host().propose(Records.encode(command), MountHost.Lane.URGENT, deadline, completion);
-    }
 }

@@ -29,13 +29,11 @@ import org.jspecify.annotations.Nullable;
 /** The latch handles of one node, and its callers that wait for a latch. Waiting is local and writes nothing. */
 public final class Latches implements StateListener {
     private final RecipeClient client;
-    private final LatchState latches;
     /** By latch name; no set is empty. */
     private final Map<String, Set<Waiter>> waiters = new LinkedHashMap<>();
 
-    public Latches(RecipeClient client, LatchState latches) {
+    public Latches(RecipeClient client) {
         this.client = client;
-        this.latches = latches;
         client.observe(this);
     }
 
@@ -46,7 +44,7 @@ public final class Latches implements StateListener {
 
     @Override
     public void afterRecord() {
-        String opened = latches.justOpened();
+        String opened = client.views().openedLatch();
         if (opened != null) {
             List.copyOf(waiters.getOrDefault(opened, Set.of())).forEach(Waiter::check);
         }
@@ -54,8 +52,7 @@ public final class Latches implements StateListener {
 
     @Override
     public void afterRestore() {
-        // A client's answers are outdated now, and its new server sends them again.
-        if (!client.isRemote()) {
+        if (client.views().restoresAnswers()) {
             allWaiters().forEach(Waiter::check);
         }
     }

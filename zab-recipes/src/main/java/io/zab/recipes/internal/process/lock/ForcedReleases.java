@@ -20,13 +20,11 @@ import java.util.concurrent.CompletableFuture;
 final class ForcedReleases implements StateListener {
 
     private final RecipeClient client;
-    private final LockState locks;
     private final Map<ClaimId, Runnable> ownHolds = new LinkedHashMap<>();
     private final ReleaseWaits waits;
 
-    ForcedReleases(RecipeClient client, LockState locks) {
+    ForcedReleases(RecipeClient client) {
         this.client = client;
-        this.locks = locks;
         this.waits = new ReleaseWaits(client, "hold");
         client.observe(this);
     }

@@ -31,16 +31,14 @@ final class LeaderWatches implements StateListener {
     private static final long NOTHING_DELIVERED = -1;
 
     private final RecipeClient client;
-    private final LockState locks;
     private final Map<String, Set<Watch>> byName = new LinkedHashMap<>();
     /** New watches wait for a read, so that a node which replays its log reports no former leader. */
     private final Set<Watch> starting = new LinkedHashSet<>();
 
     private boolean reading;
 
-    LeaderWatches(RecipeClient client, LockState locks) {
+    LeaderWatches(RecipeClient client) {
         this.client = client;
-        this.locks = locks;
         client.observe(this);
     }
 
@@ -82,7 +80,7 @@ final class LeaderWatches implements StateListener {
 
     @Override
     public void afterRecord() {
-        for (String name : locks.changedNames()) {
+        for (String name : client.views().changedLocks()) {
             byName.getOrDefault(name, Set.of()).forEach(Watch::wake);
         }
     }

@@ -27,8 +27,8 @@ public final class LockHandle implements FencedLock {
 
     /** A writer asks for the whole capacity, which no number of readers can use up. */
     public static FencedReadWriteLock readWrite(
-            RecipeClient client, LockState locks, String name, ThreadOwnedLock.Owners owners) {
-        LockRequests requests = new LockRequests(client, locks, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
+            RecipeClient client, LockClient shared, String name, ThreadOwnedLock.Owners owners) {
+        LockRequests requests = new LockRequests(client, shared, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
         return new ReadWrite(new LockHandle(requests, 1, owners), new LockHandle(requests, Integer.MAX_VALUE, owners));
     }
 

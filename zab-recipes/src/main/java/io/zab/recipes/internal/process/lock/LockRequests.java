@@ -43,7 +43,7 @@ public final class LockRequests implements FencedSemaphore {
     private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final RecipeClient client;
-    final LockState locks;
+    
     final Kind kind;
     final String name;
     final LockClient shared;
@@ -51,13 +51,13 @@ public final class LockRequests implements FencedSemaphore {
     private final @Nullable Duration maxHoldTime;
     private final byte @Nullable [] payload;
 
-    public LockRequests(RecipeClient client, LockState locks, Kind kind, String name, int capacity) {
-        this(client, locks, kind, name, capacity, null, null);
+    public LockRequests(RecipeClient client, LockClient shared, Kind kind, String name, int capacity) {
+        this(client, shared, kind, name, capacity, null, null);
     }
 
     private LockRequests(
             RecipeClient client,
-            LockState locks,
+            LockClient shared,
             Kind kind,
             String name,
             int capacity,
@@ -66,13 +66,13 @@ public final class LockRequests implements FencedSemaphore {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of permits", capacity, 1, Integer.MAX_VALUE)));
         this.client = client;
-        this.locks = locks;
+        
         this.kind = kind;
         this.name = name;
         this.capacity = capacity;
         this.maxHoldTime = maxHoldTime;
         this.payload = payload;
-        this.shared = LockClient.of(client, locks);
+        this.shared = shared;
     }
 
     @Override
@@ -81,12 +81,12 @@ public final class LockRequests implements FencedSemaphore {
             throw new IllegalArgumentException("The maximum hold time of " + kind.named(name) + " is " + time
                     + ". Use 1 ms to " + Limits.DELAY.toDays() + " days");
         }
-        return new LockRequests(client, locks, kind, name, capacity, time, payload);
+        return new LockRequests(client, shared, kind, name, capacity, time, payload);
     }
 
     /** For elections only. */
     LockRequests withPayload(byte[] published) {
-        return new LockRequests(client, locks, kind, name, capacity, maxHoldTime, published);
+        return new LockRequests(client, shared, kind, name, capacity, maxHoldTime, published);
     }
 
     @Override

@@ -123,15 +123,9 @@ public final class PreparedOffer {
                     "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
                             + ". Send a smaller message, or raise the limit on every voter");
         }
-        Checks.require(Checks.first(load().refusal(), checkBounds(1, valueBytes(), 0)));
+        Checks.require(Checks.first(client.views().queues().load(queue()).refusal(), checkBounds(1, valueBytes(), 0)));
     }
 
-    private Answer load() {
-        return client.views()
-                .recent(
-                        new Query.QueueLoad(queue(), client.isRemote() ? Integer.MAX_VALUE : 0),
-                        QueueRequests.FORECAST_AGE);
-    }
 
     /**
      * Predicts the outcome of offers to one queue, after other messages that are ahead of them.
@@ -141,13 +135,12 @@ public final class PreparedOffer {
     public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
         PreparedOffer first = offers.get(0);
         first.requests.fetchInheritedBounds();
-        Answer answer = first.load();
+        QueueReads queues = first.client.views().queues();
+Answer answer = queues.load(first.queue());
         View.QueueLoad load =
                 answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));
         return first.client.callLocked(() -> {
-            QueueState queues = first.requests.queues;
-            // A client does not know the keys, so it counts a repeated offer as a new message.
-            Map<String, Long> known = queues.extension().keysOf(first.queue());
+            Set<String> known = queues.knownKeys(first.queue());
             Set<String> added = new HashSet<>();
             long messages = load.messages() + messagesAhead;
             long bytes = load.bytes() + bytesAhead;
@@ -157,14 +150,14 @@ public final class PreparedOffer {
             int accepted = 0;
             while (refusal == null && accepted < offers.size()) {
                 PreparedOffer next = offers.get(accepted);
-                if (next.key == null || (!known.containsKey(next.key.value()) && added.add(next.key.value()))) {
+                if (next.key == null || (!known.contains(next.key.value()) && added.add(next.key.value()))) {
                     long times = accepted == 0 ? 1 : weight;
                     messages += times;
                     bytes += times * next.valueBytes();
                     keys += next.key == null ? 0 : times;
                     heap += times * next.heapBytes();
                     refusal = next.checkBounds(messages, bytes, keys);
-                    refusal = refusal != null ? refusal : first.checkMemory(heap, load);
+                    refusal = refusal != null ? refusal : queues.checkMemory(first.queue(), heap, load);
                 }
                 accepted += refusal == null ? 1 : 0;
             }
@@ -172,16 +165,6 @@ public final class PreparedOffer {
         });
     }
 
-    private @Nullable Refusal checkMemory(long heap, View.QueueLoad load) {
-        if (!client.isRemote()) {
-            return client.state().checkMemory(queue(), heap);
-        }
-        return heap <= load.freeBytes()
-                ? null
-                : Refusal.limit(
-                        requests.label() + " needs " + heap + " bytes, and the cluster's memory budget leaves it "
-                                + Math.max(0, load.freeBytes()) + ". Consume messages or delete keys, then try again");
-    }
 
     private @Nullable Refusal checkBounds(long messages, long bytes, long keys) {
         Bounds bounds = requests.requested();

@@ -57,7 +57,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     private static final Instant TIME_END = Instant.parse("+10000-01-01T00:00:00Z");
 
     private final RecipeClient client;
-    private final QueueState queues;
     private final Consumers consumers;
     private final Scope scope;
     private final String name;
@@ -67,7 +66,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     public QueueHandle(
             RecipeClient client,
-            QueueState queues,
             Consumers consumers,
             Scope scope,
             String name,
@@ -75,12 +73,11 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             QueueOptions options) {
         Checks.require(Checks.name("name", name));
         this.client = client;
-        this.queues = queues;
         this.consumers = consumers;
         this.scope = scope;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
-        this.requests = new QueueRequests(client, queues, name, options);
+        this.requests = new QueueRequests(client, name, options);
         this.maxKeys = options.maxKeys();
     }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
+import java.util.Objects;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.format.command.Records;
@@ -49,11 +50,8 @@ public final class QueueRequests {
     /** How long requests wait for version 2 before they use the queue's bounds. */
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How old a client's knowledge of the queue's bounds and load may be. */
-    static final Duration FORECAST_AGE = Duration.ofMillis(100);
 
     final RecipeClient client;
-    final QueueState queues;
     final String name;
     private final Bounds bounds;
     private final boolean inherits;
@@ -66,9 +64,8 @@ public final class QueueRequests {
     private volatile boolean asking;
     private boolean warned;
 
-    QueueRequests(RecipeClient client, QueueState queues, String name, QueueOptions options) {
+    QueueRequests(RecipeClient client, String name, QueueOptions options) {
         this.client = client;
-        this.queues = queues;
         this.name = name;
         this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
         this.inherits = options.isInherited();
@@ -86,15 +83,7 @@ public final class QueueRequests {
     }
 
     Bounds boundsInUse() {
-        if (client.isRemote()) {
-            return client.views()
-                    .recent(new Query.QueueBounds(name), FORECAST_AGE)
-                    .first(View.CreatedWith.class)
-                    .map(View.CreatedWith::bounds)
-                    .orElse(bounds);
-        }
-        Bounds created = queues.boundsOf(name);
-        return created == null ? bounds : created;
+        return Objects.requireNonNullElse(client.views().queues().createdWith(name), bounds);
     }
 
     /** Lets a client learn the inherited bounds. Under the monitor, it does not wait for the answer. */
@@ -112,7 +101,7 @@ public final class QueueRequests {
     }
 
     private boolean inheritsRemotely() {
-        return inherits && client.isRemote();
+        return inherits && client.views().queues().mayInherit();
     }
 
     private byte[] inheritingTake(ClaimId claim, long leaseNanos, boolean waits, boolean byConsumer) {

@@ -34,15 +34,13 @@ import org.jspecify.annotations.Nullable;
 /** The work group handles and the workers of one node. */
 public final class WorkGroups implements StateListener {
     private final RecipeClient client;
-    private final WorkState work;
     private final Map<Long, WorkerClient> workers = new LinkedHashMap<>();
     private long created;
 
-    public WorkGroups(RecipeClient client, WorkState work) {
+    public WorkGroups(RecipeClient client) {
         this.client = client;
-        this.work = work;
         client.observe(this);
-        client.observe(new LeaderPlanning(client, work));
+        
     }
 
     static WorkCommand.Settings settings(WorkOptions options) {
@@ -160,7 +158,6 @@ public final class WorkGroups implements StateListener {
                 long key = client.settings().processId() + ++created;
                 WorkerClient worker = new WorkerClient(
                         client,
-                        work,
                         scope,
                         name,
                         workerName,

@@ -65,7 +65,6 @@ final class WorkerClient extends Claim implements Worker {
     /** The threads that are in the handler, and so must not wait for the drain. */
     final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
 
-    private final WorkState work;
     private final String group;
     private final @Nullable String name;
     private final long graceNanos;
@@ -95,7 +94,6 @@ final class WorkerClient extends Claim implements Worker {
 
     WorkerClient(
             RecipeClient client,
-            WorkState work,
             Scope scope,
             String group,
             @Nullable String name,
@@ -105,7 +103,6 @@ final class WorkerClient extends Claim implements Worker {
             WorkHandler handler,
             Runnable onEnd) {
         super(client);
-        this.work = work;
         this.scope = scope;
         this.group = group;
         this.name = name;

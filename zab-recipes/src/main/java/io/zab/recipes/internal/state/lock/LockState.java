@@ -69,8 +69,6 @@ public final class LockState extends RecipeState<Acquire> {
 
     private Set<String> lastChanged = Set.of();
     private final LockExtension extension;
-    /** See {@link LockClient#of}. */
-    public volatile @Nullable LockClient local;
 
     public LockState(ReplicatedState state) {
         super(state, Acquire.class);

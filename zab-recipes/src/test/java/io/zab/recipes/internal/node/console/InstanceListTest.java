@@ -17,12 +17,12 @@ class InstanceListTest {
     InstanceListTest() {
         cluster.zab(3).client().setApplication(new Application("sender", "", ""));
         List.of(1, 2, 3)
-                .forEach(id -> new InstanceReporter(cluster.zab(id).client(), () -> "host-" + id, "9.9").start());
+                .forEach(id -> new InstanceReporter(cluster.node(id).recipes, () -> "host-" + id, "9.9").start());
     }
 
     private List<Map<String, Object>> instances() {
         cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
-        return InstanceList.read(cluster.zab(1)).map(row -> row.json().get()).toList();
+        return InstanceList.read(cluster.node(1).recipes).map(row -> row.json().get()).toList();
     }
 
     @Test
@@ -43,7 +43,7 @@ class InstanceListTest {
     void processWithNothingToReportRemovesTheRowOfItsPredecessor() {
         assertThat(instances()).hasSize(1);
         cluster.restart(3);
-        new InstanceReporter(cluster.zab(3).client(), () -> "host-3", "9.9").start();
+        new InstanceReporter(cluster.node(3).recipes, () -> "host-3", "9.9").start();
         assertThat(instances()).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.console;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.format.Category;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ class PurgeTest {
             zab.queue("mails", Codec.strings(), QueueOptions.defaults().maxAttempts(1));
 
     private long purge(String kind, String name, String prefix) {
-        return cluster.await(Purge.of(kind, name, prefix).run(zab.client(), Long.MAX_VALUE));
+        return cluster.await(Purge.of(kind, name, prefix).run(RecipeNode.of(zab), Long.MAX_VALUE));
     }
 
     private Delivery<String> take() {
@@ -53,11 +54,11 @@ class PurgeTest {
         cluster.await(take().nack(Duration.ZERO));
         Delivery<String> leased = take();
         Purge purge = Purge.of("messages", "mails", "");
-        Map<String, Object> preview = purge.preview(zab.client());
+        Map<String, Object> preview = purge.preview(RecipeNode.of(zab));
         cluster.await(mails.offer("newer"));
 
         assertThat(preview).containsEntry("count", 3L).containsEntry("inUse", 1L);
-        assertThat(cluster.await(purge.run(zab.client(), (Long) preview.get("seen"))))
+        assertThat(cluster.await(purge.run(RecipeNode.of(zab), (Long) preview.get("seen"))))
                 .isEqualTo(3);
         assertThat(delete(Category.MESSAGES, "mails", leased.id())).isEqualTo(0L);
         assertThat(cluster.await(leased.ack())).isTrue();
@@ -104,7 +105,7 @@ class PurgeTest {
         Purge.CATEGORIES.forEach(kind ->
                 assertThat(purge(kind.label(), "", "m")).as(kind.label()).isEqualTo(1));
         assertThat(cluster.usedBytes()).isEqualTo(empty);
-        assertThat(MessageTables.of(zab.queueState()).offerTimes()).isEmpty();
+        assertThat(MessageTables.of(RecipeNode.of(zab).parts().queues()).offerTimes()).isEmpty();
     }
 
     @Test
@@ -114,10 +115,10 @@ class PurgeTest {
         cluster.await(zab.counter("shop:version").addAndGet(1));
         int records = cluster.logSize();
 
-        assertThat(Usage.under(zab.client(), ""))
+        assertThat(Usage.under(RecipeNode.of(zab), ""))
                 .extracting(Usage::name, Usage::isPrefix, Usage::entries)
                 .containsExactly(tuple("shop:version", false, 1L), tuple("shop:visits/", true, 1_100L));
-        assertThat(Usage.under(zab.client(), "shop:visits/")).hasSize(10);
+        assertThat(Usage.under(RecipeNode.of(zab), "shop:visits/")).hasSize(10);
         assertThat(purge("counters", "", "shop:visits/")).isEqualTo(1_100);
         assertThat(cluster.logSize() - records).isEqualTo(2);
         assertThat(cluster.await(zab.counter("shop:version").get())).isEqualTo(1);
@@ -127,7 +128,7 @@ class PurgeTest {
     void refusalNamesTheLargestUserThatItsCallerMaySee() {
         cluster.await(zab.config().put("shopping:secret", new byte[9_000]));
         cluster.await(zab.counter("shop:visits").addAndGet(1));
-        LargestUser largest = new LargestUser(zab.client());
+        LargestUser largest = new LargestUser(RecipeNode.of(zab));
         Refusal full = new Refusal(Refusal.Cause.MEMORY, "full");
 
         assertThat(largest.explain(full, "").message()).contains("shopping:secret", "settings");

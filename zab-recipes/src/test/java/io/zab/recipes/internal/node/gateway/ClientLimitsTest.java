@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.format.command.BudgetCommand;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class ClientLimitsTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Engine node = cluster.zab(1);
-    private final ReplicatedState state = node.client().state();
+    private final ReplicatedState state = RecipeNode.of(node).state();
     private final ScriptedClient client = cluster.connect(2, "any");
     private final ScriptedClient neighbour = cluster.connect(2, "any");
 
@@ -105,7 +106,7 @@ class ClientLimitsTest {
         Hold small = cluster.await(campaign("shop:b", 1024));
 
         cluster.node(3).catchUpBySnapshot();
-        ReplicatedState restored = cluster.zab(3).client().state();
+        ReplicatedState restored = cluster.node(3).recipes.state();
         assertThat(restored.usage().all()).isEqualTo(state.usage().all());
         cluster.await(large.release());
         cluster.await(small.release());

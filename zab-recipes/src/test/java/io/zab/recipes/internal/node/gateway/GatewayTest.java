@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.format.command.SessionCommand;
@@ -190,7 +191,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
         var arrival = mail.zab.barrier("mail:b", 2).arrive(HOUR);
         cluster.await(shop.zab.lock("shop:l").acquire());
         List<View> before = ClientViews.installed(mail.host);
-        long used = node.client().state().usage().of("mail");
+        long used = RecipeNode.of(node).state().usage().of("mail");
 
         Random random = new Random(1);
         Samples.Chooser chooser = (type, component) -> {
@@ -260,7 +261,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
         assertThat(accepted).isGreaterThan(300);
         assertThat(ClientViews.installed(mail.host)).isEqualTo(before);
         assertThat(hold.isValid() && !arrival.isDone()).isTrue();
-        assertThat(node.client().state().usage().of("mail")).isEqualTo(used);
+        assertThat(RecipeNode.of(node).state().usage().of("mail")).isEqualTo(used);
         assertThat(mail.host.health().attachments()).isEqualTo(1);
         cluster.node(3).catchUpBySnapshot();
         assertThat(cluster.node(3).snapshot()).isEqualTo(cluster.node(2).snapshot());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Sends the commands that a correct runner would not, so that the state machine's own checks decide. */
 class JobStateTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
-    private final JobState state = cluster.zab(1).jobState();
+    private final JobState state = cluster.node(1).recipes.parts().jobs();
     private ClaimId runner;
 
     @BeforeEach

@@ -1,5 +1,6 @@
-package io.zab.recipes.internal.process.config;
+package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.process.config.LiveSetting;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.process.Views;
@@ -11,7 +12,7 @@ import java.lang.ref.WeakReference;
  * Keeps a client subscribed to the keys of its settings. A setting cannot be closed, so its subscription ends after the
  * garbage collector has freed it. The caller holds the client's monitor.
  */
-final class SettingSubscriptions {
+public final class SettingSubscriptions {
     private final Views views;
     private final ReferenceQueue<Object> freed = new ReferenceQueue<>();
 
@@ -19,7 +20,7 @@ final class SettingSubscriptions {
         this.views = views;
     }
 
-    void add(String key, LiveSetting<?> setting) {
+    void add(String key, Object setting) {
         Subscriber added = new Subscriber(key, setting);
         for (Reference<?> next = freed.poll(); next != null; next = freed.poll()) {
             Subscriber ended = (Subscriber) next;

@@ -1,0 +1,124 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.Coordination;
+import java.io.DataInput;
+import io.zab.recipes.internal.state.RecipeParts;
+import io.zab.recipes.internal.process.RecipeHost;
+import java.io.IOException;
+import java.util.Optional;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.state.ReplicatedState;
+
+/**
+ * The recipes of a node: the replicated state, the leader's duties and the process that reads that state. It has no thread
+ * or clock, so the simulator runs it too. The process's monitor guards the state. The methods for the host take it themselves.
+ */
+public final class RecipeNode {
+private final RecipeParts parts = RecipeParts.create(new DeadLetterLog(this));
+private final ReplicatedState state = parts.state();
+private final NodeViews views = new NodeViews(this);
+private final RecipeClient client;
+private final Engine engine;
+private final HeapMonitor heap;
+private final LeaderDuties leader;
+private final ShadowedNames names;
+
+public RecipeNode(RecipeHost host) {
+client = new RecipeClient(host, views);
+leader = new LeaderDuties(this);
+heap = new HeapMonitor(this);
+client.observe(heap);
+client.observe(new LockKeySweeper(this));
+engine = new Engine(client);
+client.observe(new LeaderPlanning(this));
+client.observe(new TimedReleases(this));
+names = new ShadowedNames(client, parts);
+}
+
+/** Returns the node behind these recipes; empty if they belong to a client. */
+public static Optional<RecipeNode> find(Coordination zab) {
+return find(Engine.of(zab));
+}
+
+private static Optional<RecipeNode> find(Engine engine) {
+return engine.client().views() instanceof NodeViews own ? Optional.of(own.node) : Optional.empty();
+}
+
+/** @throws IllegalStateException if the recipes belong to a client */
+public static RecipeNode of(Coordination zab) { return of(Engine.of(zab)); }
+
+public static RecipeNode of(Engine engine) {
+return find(engine).orElseThrow(() -> new IllegalStateException("A client has no copy of the cluster's state. Ask a server"));
+}
+
+public RecipeClient client() { return client; }
+
+public Engine engine() { return engine; }
+
+public ReplicatedState state() { return state; }
+
+public RecipeParts parts() { return parts; }
+
+public HeapMonitor heap() { return heap; }
+
+ShadowedNames names() { return names; }
+
+public boolean isLeading() { return leader.isLeading(); }
+
+public Answer answer(Query query) { client.assertLocked(); return views.answer(query); }
+
+// ---- For the host
+
+public Object apply(byte[] record, Transaction transaction) {
+synchronized (client) {
+Object result = state.apply(record, transaction);
+leader.afterChange(false);
+client.afterRecord();
+return result;
+}
+}
+
+public Snapshot snapshot() { synchronized (client) { return state.snapshot(); } }
+
+    /** If the heap is too small for both states, it drops the old one first, and all callers wait for the new one. */
+    public void restore(DataInput in) throws IOException {
+        synchronized (client) {
+            if (!heap.holdsTwoStates()) {
+                state.discard();
+                try {
+                    readAndInstall(in);
+                } catch (IOException | RuntimeException | Error e) {
+                    client.close("the node could not restore a snapshot (" + e + ")");
+                    throw e;
+                }
+                return;
+            }
+        }
+        readAndInstall(in);
+    }
+
+    private void readAndInstall(DataInput in) throws IOException {
+        Runnable install = state.read(in, heap::beforeRestore);
+        synchronized (client) {
+            install.run();
+            leader.afterChange(true);
+            client.afterRestore();
+        }
+    }
+
+/** The node leads this epoch and has applied all earlier ones. */
+public void onLeading(long epoch) { synchronized (client) { leader.begin(epoch); client.onLeading(); } }
+
+public void onNotLeading() { synchronized (client) { leader.end(); } }
+
+/** The leader has begun to synchronise a follower. */
+public void onFollowerSync(int peer) { synchronized (client) { leader.onFollowerSync(peer); } }
+
+/** @param appliedZxid what this node had applied when the peer refused the connection */
+public void onPeerGone(int peer, long appliedZxid) { synchronized (client) { leader.onPeerGone(peer, appliedZxid); } }
+}

@@ -1,0 +1,139 @@
+package io.zab.recipes.internal.node;
+
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.state.RecipeParts;
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.state.job.JobState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures the voters' time by asking for their clocks through the log, and reports this voter's own. */
+final class VoterPoll extends VoterClock {
+    private static final long JUMP_MILLIS = 1_000;
+
+    private static final class Round {
+        final long id;
+        final long beganAt;
+        final Map<Integer, Sample> samples = new HashMap<>();
+        /** Whether the question has been applied. Earlier reports may come from a replay of the log. */
+        boolean open;
+
+        Round(long id, long beganAt) {
+            this.id = id;
+            this.beganAt = beganAt;
+        }
+    }
+
+    private Map<Integer, Sample> lastSamples = Map.of();
+
+
+    private boolean reporting;
+
+    private boolean askedAgain;
+private @Nullable Round round;
+private final RecipeParts parts;
+
+VoterPoll(RecipeClient client, RecipeParts parts, Runnable onChange) { super(client, onChange); this.parts = parts; }
+
+@Override protected void begin(long id) { round = new Round(id, steadyMillis()); ask(round); }
+
+    private void ask(Round asked) {
+        long wait = client.settings().timeouts().followerTimeout().toNanos();
+        propose(
+                new JobCommand.AskTime(asked.id),
+                client.settings().proposeTimeout(),
+                (result, failure) -> client.scheduler().after(wait, () -> {
+                    if (isMeasuring(asked.id) && !conclude(asked, false)) {
+                        ask(asked);
+                    }
+                }));
+    }
+
+    @Override
+protected void afterRecord() {
+        JobCommand command = parts.jobs().takeTimeCommand();
+        Round current = round != null && isMeasuring(round.id) ? round : null;
+        if (command instanceof JobCommand.AskTime ask) {
+            reportLater();
+            if (current != null && current.id == ask.round()) {
+                current.open = true;
+            }
+        } else if (command instanceof JobCommand.ReportTime report && current != null && current.open) {
+            long now = steadyMillis();
+            current.samples.put(
+                    parts.state().proposer(), new Sample(bounded(report.time()) - now, now - current.beganAt));
+            conclude(current, true);
+        } else if (command instanceof JobCommand.ReportTime report && isKnown()) {
+            // A report for another node shows whether that voter's clock has been set since the last round.
+            Sample last = lastSamples.get(parts.state().proposer());
+            long expected = last == null ? measured() : steadyMillis() + last.offset();
+            if (Math.abs(bounded(report.time()) - expected) > JUMP_MILLIS) {
+                remeasureSoon();
+            }
+        }
+    }
+
+    /** Ends the round if all voters, or else a majority, have reported. Returns whether it did. */
+    private boolean conclude(Round ending, boolean needsAll) {
+        Set<Integer> voters = client.host().voters();
+        int majority = voters.size() / 2 + 1;
+        List<Sample> samples = voters.stream()
+                .filter(ending.samples::containsKey)
+                .map(ending.samples::get)
+                .toList();
+        if (samples.size() < majority || (needsAll && samples.size() < voters.size())) {
+            return false;
+        }
+        lastSamples = ending.samples;
+adopt(samples, majority);
+        return true;
+    }
+
+    /** One report answers all questions that were applied before it was made. */
+    private void reportLater() {
+        askedAgain = true;
+        if (!reporting) {
+            reporting = true;
+            client.scheduler().after(0, () -> client.gate(Feature.JOBS).whenOpen(this::report));
+        }
+    }
+
+    private void report(@Nullable RuntimeException closed) {
+        askedAgain = false;
+        if (closed != null
+                || !client.host().voters().contains(client.settings().self().value())) {
+            reporting = false;
+            return;
+        }
+        propose(
+                new JobCommand.ReportTime(client.host().wallMillis()),
+                client.settings().timeouts().followerTimeout(),
+                (result, failure) -> {
+                    reporting = false;
+                    if (askedAgain) {
+                        reportLater();
+                    }
+                });
+    }
+
+    private void propose(JobCommand command, Duration deadline, RecipeHost.Completion completion) {
+        client.host().propose(Records.encode(command), MountHost.Lane.URGENT, deadline, completion);
+    }
+}
