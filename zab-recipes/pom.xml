@@ -20,6 +20,12 @@
     </dependency>
 
     <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+
+    <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
       <scope>test</scope>

@@ -108,7 +108,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     public RecipeMetrics(Coordination recipes, Collection<String> names, String cluster) {
         this(
                 registry -> Meters.ofClient(registry, cluster),
-                () -> Engine.of(recipes).client().settings().self(),
+                () -> Engine.of(recipes).process().settings().self(),
                 recipes,
                 names);
     }

@@ -117,7 +117,7 @@ public final class Coordination implements Recipes {
                 engine,
                 null,
                 Scope.NODE,
-                new Namespace(engine.client().application().namespace()));
+                new Namespace(engine.process().application().namespace()));
     }
 
     /**

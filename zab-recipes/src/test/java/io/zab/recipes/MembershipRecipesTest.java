@@ -1,6 +1,5 @@
 package io.zab.recipes;
 
-import io.zab.recipes.internal.format.command.Records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +10,7 @@ import io.zab.VoterChange;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;

@@ -1,10 +1,9 @@
 package io.zab.recipes;
 
-import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
-import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.testkit.cluster.TestCluster;
 import org.junit.jupiter.api.Tag;

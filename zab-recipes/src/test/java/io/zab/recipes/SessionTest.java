@@ -1,7 +1,5 @@
 package io.zab.recipes;
 
-import io.zab.recipes.internal.format.command.Tick;
-import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,8 @@ import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.Tick;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.state.Timers;
 import io.zab.recipes.lock.FencedLock;
@@ -378,7 +378,7 @@ class SessionTest {
         Hold hold = alone.await(alone.zab(1).lock("billing").acquire());
         alone.advance(Duration.ofSeconds(12));
 
-        assertThat(Duration.ofNanos(alone.zab(1).client().poll())).isGreaterThan(ScriptedCluster.LEASE);
+        assertThat(Duration.ofNanos(alone.zab(1).process().poll())).isGreaterThan(ScriptedCluster.LEASE);
         assertThat(hold.isValid()).isTrue();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.queue.QueueState;
 import io.zab.recipes.queue.QueueOptions;
@@ -130,9 +130,9 @@ class TimerTest {
 
     private List<Integer> countFiredPerRecord() {
         List<Integer> fired = new ArrayList<>();
-        RecipeClient client = cluster.zab(3).client();
+        RecipeProcess process = cluster.zab(3).process();
         QueueState queues = cluster.node(3).recipes.parts().queues();
-        client.observe(new StateListener() {
+        process.observe(new StateListener() {
             private int before;
 
             @Override

@@ -1,12 +1,11 @@
 package io.zab.embedded.internal;
 
-import io.zab.recipes.internal.format.Frames;
 import io.zab.StartException;
 import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ManagedClient;
 import io.zab.embedded.internal.client.TokenText;
 import io.zab.recipes.CoordinationOptions;
-import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.format.Frames;
 import io.zab.transport.netty.keys.HttpsFiles;
 import io.zab.transport.netty.keys.KeyException;
 import java.io.IOException;

@@ -141,7 +141,7 @@ class BarrierTest {
     @Test
     void closeFailsWaitsAndLaterCalls() {
         CompletableFuture<OptionalLong> waiting = arrive(2, LONG);
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         for (CompletableFuture<?> call : List.of(waiting, arrive(2, LONG))) {
             assertThatThrownBy(() -> cluster.await(call)).hasCauseInstanceOf(NodeClosedException.class);
         }

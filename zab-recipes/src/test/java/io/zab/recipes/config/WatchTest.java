@@ -326,7 +326,7 @@ class WatchTest {
         cluster.node(2).callbacksBlocked = true;
         Watch watch = watched.watch("a", seen, watcher);
 
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         cluster.node(2).callbacksBlocked = false;
         cluster.run();
         cluster.zab(3).config().watch("a", watch.revision(), watcher);

@@ -97,7 +97,7 @@ class CounterTest {
 
     @Test
     void callsAfterCloseFail() {
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         assertEveryCallFailsWith(NodeClosedException.class);
     }
 }

@@ -1,7 +1,6 @@
 package io.zab.recipes.internal;
 
 import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.state.ReplicatedState;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.Tag;

@@ -85,7 +85,7 @@ public final class ScriptedClient {
         if (paused) {
             return false;
         }
-        zab.client().poll();
+        zab.process().poll();
         boolean busy = false;
         for (Wire each : List.copyOf(wires)) {
             if (each.up.deliver() || each.down.deliver()) {

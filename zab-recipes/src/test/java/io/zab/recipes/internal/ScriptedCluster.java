@@ -1,7 +1,5 @@
 package io.zab.recipes.internal;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.DeadlinePassedException;
@@ -13,11 +11,12 @@ import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -89,7 +88,7 @@ public final class ScriptedCluster {
 
     public final class Node implements RecipeHost {
         public final RecipeNode recipes = new RecipeNode(this);
-public final Engine zab = recipes.engine();
+        public final Engine zab = recipes.engine();
         /** False: it neither sends nor receives. */
         public boolean connected = true;
         /** True: it sends, but applies nothing. */
@@ -126,7 +125,7 @@ public final Engine zab = recipes.engine();
 
         private Node(int id) {
             this.id = id;
-            zab.client()
+            zab.process()
                     .start(new Settings(
                             PeerId.of(id),
                             ++processes << 32,
@@ -186,7 +185,7 @@ public final Engine zab = recipes.engine();
             collections++;
             callbacks.add(() -> {
                 garbageBytes = 0;
-                zab.client().runLocked(then);
+                zab.process().runLocked(then);
             });
         }
 
@@ -256,7 +255,7 @@ public final Engine zab = recipes.engine();
         /** Returns whether it did anything. */
         private boolean step() {
 
-            zab.client().poll();
+            zab.process().poll();
             if (!callbacksBlocked && !callbacks.isEmpty()) {
                 callbacks.remove().run();
             } else if (rejections > 0 && !proposals.isEmpty()) {
@@ -300,7 +299,7 @@ public final Engine zab = recipes.engine();
         }
 
         private void complete(Request request, Object result, Throwable failure) {
-            synchronized (zab.client()) {
+            synchronized (zab.process()) {
                 request.completion().complete(result, failure);
             }
         }
@@ -375,7 +374,7 @@ public final Engine zab = recipes.engine();
 
     /** Returns how holders, runs and authors name {@link #zab}. */
     public PeerId peer(int id) {
-        return zab(id).client().settings().self();
+        return zab(id).process().settings().self();
     }
 
     /** The inverse of {@link #peer}. */

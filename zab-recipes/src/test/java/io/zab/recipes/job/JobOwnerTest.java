@@ -31,7 +31,7 @@ class JobOwnerTest {
     private ScriptedJob job = new ScriptedJob(cluster);
 
     private JobRunner deploy(int node, String name, String formerName, Schedule schedule) {
-        cluster.zab(node).client().setApplication(new Application(name, formerName, ""));
+        cluster.zab(node).process().setApplication(new Application(name, formerName, ""));
         JobRunner runner = job.deploy(node, schedule, DEFAULTS);
         cluster.advance(Duration.ofSeconds(1));
         return runner;
@@ -95,7 +95,7 @@ class JobOwnerTest {
     @Test
     void lateAnnouncementOfTheApplicationIsNotReportedAsOverload() {
         cluster.await(cluster.zab(2).lock("opens the session").acquire());
-        cluster.zab(2).client().setApplication(new Application("carts", "", ""));
+        cluster.zab(2).process().setApplication(new Application("carts", "", ""));
         cluster.node(2).rejections = Integer.MAX_VALUE;
 
         assertThatThrownBy(() -> cluster.await(cluster.zab(2).lock("stock").acquire()))
@@ -124,15 +124,15 @@ class JobOwnerTest {
     @Test
     void instanceWithANewNamespaceGetsNothingUntilTheOlderOnesHaveGone() {
         deploy(2, "carts", "", OFTEN);
-        cluster.zab(3).client().setApplication(new Application("carts", "", "shop"));
+        cluster.zab(3).process().setApplication(new Application("carts", "", "shop"));
         cluster.zab(3).job("shop:report", OFTEN, DEFAULTS).launchWith(job.starter(3));
         assertThatThrownBy(
                         () -> cluster.await(cluster.zab(3).lock("shop:billing").acquire()))
                 .hasMessageContainingAll("\"carts\"", "\"shop\"", "peer " + cluster.peer(2));
         job.advanceTo(11);
 
-        cluster.zab(2).client().close("the node is closed");
-        cluster.zab(2).client().endSession();
+        cluster.zab(2).process().close("the node is closed");
+        cluster.zab(2).process().endSession();
         job.advanceTo(21);
         assertThat(job.starts).extracting(ScriptedJob.Start::node).containsExactly(2, 3);
     }
@@ -166,7 +166,7 @@ class JobOwnerTest {
     }
 
     private void deployWithDefaultName(int node, String name, Schedule schedule) {
-        cluster.zab(node).client().setOrigin(new Origin(false));
+        cluster.zab(node).process().setOrigin(new Origin(false));
         deploy(node, name, "", schedule);
     }
 

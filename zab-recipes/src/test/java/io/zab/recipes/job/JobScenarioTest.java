@@ -14,7 +14,7 @@ import io.zab.recipes.Overview;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,7 +94,7 @@ class JobScenarioTest {
     }
 
     private void missOccurrencesFrom20To50(JobOptions options) {
-        RunnerClient runner = job.deploy(2, TEN_SECONDS, options);
+        LocalRunner runner = job.deploy(2, TEN_SECONDS, options);
         job.advanceTo(15);
         cluster.await(runner.stop());
         job.advanceTo(55);
@@ -175,7 +175,7 @@ class JobScenarioTest {
         // Later versions keep a reserve for jobs, which the configuration store cannot use up.
         cluster = ScriptedCluster.atVersion(2);
         job = new ScriptedJob(cluster);
-        RunnerClient runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(1);
         cluster.await(runner.stop());
         cluster.node(2).connected = false;
@@ -247,9 +247,9 @@ class JobScenarioTest {
     @Test
     void newScheduleAppliesFromItsFirstNodeAndAnOldNodeThatRestartsDoesNotUndoIt() {
         Schedule newer = Schedule.every(Duration.ofSeconds(4));
-        RunnerClient old = job.deploy(2, TEN_SECONDS, DEFAULTS);
+        LocalRunner old = job.deploy(2, TEN_SECONDS, DEFAULTS);
         job.advanceTo(17);
-        RunnerClient upgraded = job.deploy(3, newer, DEFAULTS);
+        LocalRunner upgraded = job.deploy(3, newer, DEFAULTS);
         job.advanceTo(21);
         cluster.await(old.stop());
         job.deploy(2, TEN_SECONDS, DEFAULTS);
@@ -304,7 +304,7 @@ class JobScenarioTest {
     void jobCanBeRemovedOnlyOnceNoNodeRunsIt() {
         cluster.await(cluster.zab(2).lock(ScriptedJob.NAME).acquire());
         long bytes = cluster.usedBytes();
-        RunnerClient runner = job.deploy(2, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = job.deploy(2, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
         assertThatThrownBy(() -> cluster.await(job.control().remove())).hasMessageContaining("a node still runs");
 
@@ -318,7 +318,7 @@ class JobScenarioTest {
     @Test
     void stopInterruptsARunAfterTheTimeoutAndKeepsItExclusiveUntilItReturns() {
         job.returnsAtOnce = false;
-        RunnerClient runner = job.deploy(2, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = job.deploy(2, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
         job.deploy(3, TEN_SECONDS, DEFAULTS);
         CompletableFuture<Void> stopped = runner.stop();
@@ -398,7 +398,7 @@ class JobScenarioTest {
     @Test
     void fixedDelayCountsFromTheEndOfTheLastRunOnAnyNode() {
         job.returnsAtOnce = false;
-        List<RunnerClient> runners = job.deployEverywhere(Schedule.fixedDelay(Duration.ofSeconds(5)), DEFAULTS);
+        List<LocalRunner> runners = job.deployEverywhere(Schedule.fixedDelay(Duration.ofSeconds(5)), DEFAULTS);
         job.advanceTo(12);
         job.last().end().accept(null);
         cluster.await(runners.get(job.last().node() - 1).stop());
@@ -432,7 +432,7 @@ class JobScenarioTest {
         job.advanceTo(11);
         job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
         job.advanceTo(17);
-        RunnerClient runner = newest.deploy(1, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = newest.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(33);
         assertThat(job.seconds()).containsExactly(10L, 12L, 16L);
         assertThat(newest.seconds()).containsExactly(20L, 30L);
@@ -449,7 +449,7 @@ class JobScenarioTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            RunnerClient stopped = job.deploy(1, TEN_SECONDS, DEFAULTS);
+            LocalRunner stopped = job.deploy(1, TEN_SECONDS, DEFAULTS);
             job.deploy(1, Schedule.every(Duration.ofSeconds(7)), DEFAULTS);
             cluster.await(stopped.stop());
             job.deploy(1, Schedule.every(Duration.ofSeconds(4)), DEFAULTS);
@@ -486,7 +486,7 @@ class JobScenarioTest {
     @Test
     void secondScheduleOrTaskOnOneNodeIsRefusedIfItMayNotReplaceTheFirst() {
         Schedule other = Schedule.every(Duration.ofSeconds(7));
-        RunnerClient first = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        LocalRunner first = job.deploy(1, TEN_SECONDS, DEFAULTS);
         assertThatThrownBy(() -> job.deploy(1, other, DEFAULTS.replaceRunner(false)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("every PT10S");
@@ -506,7 +506,7 @@ class JobScenarioTest {
     @Test
     void callersTimeoutReplacesThatOfAStopInProgress() {
         job.returnsAtOnce = false;
-        RunnerClient runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        LocalRunner runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
         job.advanceTo(11);
         var unused = runner.stop();
         runner.stopWithin(Duration.ofSeconds(30));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,12 +58,12 @@ class ManyJobsTest {
 
     @Test
     void threadOfARunStartsWithoutHoldingUpTheLog() {
-        RecipeClient client = cluster.zab(1).client();
+        RecipeProcess process = cluster.zab(1).process();
         List<Boolean> underMonitor = new ArrayList<>();
         JobOptions options = JobOptions.defaults().threadFactory(task -> new Thread(task) {
             @Override
             public synchronized void start() {
-                underMonitor.add(Thread.holdsLock(client));
+                underMonitor.add(Thread.holdsLock(process));
             }
         });
         cluster.zab(1)
@@ -78,7 +78,7 @@ class ManyJobsTest {
     void sessionOutlastsDueAlarmsThatTakeLongerThanItsLease() {
         Hold hold = cluster.await(cluster.zab(2).lock("a").acquire());
         for (int i = 0; i < 10_000; i++) {
-            cluster.zab(2).client().scheduler().after(0, () -> cluster.jump(Duration.ofMillis(1)));
+            cluster.zab(2).process().scheduler().after(0, () -> cluster.jump(Duration.ofMillis(1)));
         }
         cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
 

@@ -1,7 +1,7 @@
 package io.zab.recipes.job;
 
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.internal.process.job.TaskStarter;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ final class ScriptedJob {
         this.cluster = cluster;
     }
 
-    RunnerClient deploy(int node, Schedule schedule, JobOptions options) {
+    LocalRunner deploy(int node, Schedule schedule, JobOptions options) {
         return cluster.zab(node).job(NAME, schedule, options).launchWith(starter(node));
     }
 
@@ -48,7 +48,7 @@ final class ScriptedJob {
         };
     }
 
-    List<RunnerClient> deployEverywhere(Schedule schedule, JobOptions options) {
+    List<LocalRunner> deployEverywhere(Schedule schedule, JobOptions options) {
         return List.of(deploy(1, schedule, options), deploy(2, schedule, options), deploy(3, schedule, options));
     }
 

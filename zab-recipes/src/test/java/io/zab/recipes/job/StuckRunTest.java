@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +20,7 @@ class StuckRunTest {
 
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final ScriptedJob job = new ScriptedJob(cluster);
-    private RunnerClient runner;
+    private LocalRunner runner;
 
     private JobRun hangOnNode2(JobOptions options) {
         job.returnsAtOnce = false;

@@ -70,7 +70,7 @@ class UnlaunchedRunTest {
     @Test
     void closingNodeGivesBackTheRunThatItWasClaiming() {
         winUnseen(DEFAULTS);
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         job.advanceTo(25);
         assertThat(job.seconds()).containsExactly(20L);
         assertThat(job.status().runs(JobStatus.Outcome.INTERRUPTED)).isZero();

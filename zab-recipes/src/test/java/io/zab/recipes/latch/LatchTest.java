@@ -162,7 +162,7 @@ class LatchTest {
     void closeFailsWaitsAndLaterCalls() {
         CompletableFuture<Boolean> waiting = latch(2).await(LONG);
         cluster.run();
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         assertThatThrownBy(() -> cluster.await(waiting)).hasCauseInstanceOf(NodeClosedException.class);
         assertEveryCallFailsWith(NodeClosedException.class);
     }

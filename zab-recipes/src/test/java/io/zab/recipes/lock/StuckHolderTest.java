@@ -162,7 +162,7 @@ class StuckHolderTest {
         CompletableFuture<Boolean> closed = lock(3).forceRelease(stuck.token());
         cluster.run();
         cluster.node(2).connected = false;
-        cluster.zab(3).client().close("the node is closed");
+        cluster.zab(3).process().close("the node is closed");
         assertThatThrownBy(() -> cluster.await(closed)).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThatThrownBy(() -> cluster.await(cutOff)).hasCauseInstanceOf(OutcomeUnknownException.class);
     }

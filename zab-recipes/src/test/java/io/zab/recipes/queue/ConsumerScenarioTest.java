@@ -135,7 +135,7 @@ class ConsumerScenarioTest {
             cluster.node(2).connected = false;
             cluster.advance(ScriptedCluster.LEASE.plus(SECOND));
             seen.add(Thread.currentThread().isInterrupted());
-            cluster.zab(2).client().close("the node is closed");
+            cluster.zab(2).process().close("the node is closed");
             seen.add(Thread.currentThread().isInterrupted());
         });
 

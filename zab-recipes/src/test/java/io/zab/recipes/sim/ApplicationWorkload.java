@@ -49,7 +49,7 @@ final class ApplicationWorkload implements RecipeWorkload {
         } else {
             application = run.oneIn(2) ? new Application("carts", "", "") : new Application("baskets", "carts", "");
         }
-        node.zab().client().setApplication(application);
+        node.zab().process().setApplication(application);
     }
 
     @Override

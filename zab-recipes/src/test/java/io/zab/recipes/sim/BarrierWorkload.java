@@ -1,10 +1,9 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.state.barrier.BarrierState;
+import io.zab.recipes.internal.format.command.BarrierCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

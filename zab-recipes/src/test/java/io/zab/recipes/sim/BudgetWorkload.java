@@ -1,9 +1,8 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.List;
@@ -28,7 +27,7 @@ final class BudgetWorkload implements RecipeWorkload {
 
     @Override
     public void act(SimNode node) {
-        var client = node.server().client();
+        var client = node.server().process();
         String namespace = run.pick(NAMESPACES);
         if (run.oneIn(5)) {
             long bytes = run.oneIn(3) ? Budget.UNSET : run.random.nextLong(20_000);
@@ -82,7 +81,7 @@ final class BudgetWorkload implements RecipeWorkload {
             Heap heap = run.reference().state().budget().heaps().get((long) node.id());
             boolean matters = heap != null
                     || node.heapBytes / 8 < run.reference().state().budget().configured();
-            boolean unready = RecipeNode.of(node.server()).heap().outOfServiceReason().isPresent();
+            boolean unready = node.server().heap().outOfServiceReason().isPresent();
             if (unready
                     ? !Heap.TOO_SMALL.equals(heap)
                     : matters && (heap == null || heap.capacity() != node.heapBytes / 8)) {

@@ -1,14 +1,13 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.Codec;
 import io.zab.Zxid;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.remote.ClientViews;
 import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.Sessions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,7 +70,7 @@ final class ClientChecks {
 
     void checkViews(SimNode home, RemoteHost client) {
         int id = ClientViews.idOf(client);
-        long zxid = client.engine().client().views().zxid();
+        long zxid = client.engine().process().views().zxid();
         List<View> installed = ClientViews.installed(client);
         List<View> wanted = expected.get(id).get(zxid);
         run.check(

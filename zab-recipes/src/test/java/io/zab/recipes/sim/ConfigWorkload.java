@@ -80,7 +80,7 @@ final class ConfigWorkload implements RecipeWorkload {
     private void compareAndSet(SimNode node, String key) {
         long value = ++values;
         long began = run.applied();
-        long expected = history.revisionOf(key, node.zab().client().views().zxid());
+        long expected = history.revisionOf(key, node.zab().process().views().zxid());
         run.expect(
                 node,
                 node.zab().config().compareAndSet(key, expected, bytes(value)),

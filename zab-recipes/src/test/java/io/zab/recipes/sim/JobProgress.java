@@ -1,10 +1,9 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.command.JobCommand;
-import io.zab.recipes.internal.state.job.UnlaunchedRuns;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -86,7 +85,7 @@ final class JobProgress {
                 .nonce();
         for (SimNode node : run.openNodes()) {
             // A session's nonce is its process's random id plus a small count.
-            long count = nonce - node.zab().client().settings().processId();
+            long count = nonce - node.zab().process().settings().processId();
             if (node.id() == run.clients.homeOf(claimed.peer()) && count > 0 && count < 10_000) {
                 owedByToken.put(claimed.token(), new Owed(claimed, node));
             }

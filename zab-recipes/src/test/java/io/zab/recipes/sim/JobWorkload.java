@@ -2,7 +2,7 @@ package io.zab.recipes.sim;
 
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
-import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.internal.process.job.TaskStarter;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
@@ -37,7 +37,7 @@ final class JobWorkload implements RecipeWorkload {
     private final long jumpMillis;
     private final long periodMillis;
     private final JobOptions options;
-    private final Map<SimNode, RunnerClient> runners = new LinkedHashMap<>();
+    private final Map<SimNode, LocalRunner> runners = new LinkedHashMap<>();
     private final Set<Attempt> started = new HashSet<>();
     private final Map<SimNode, JobRun> lastRuns = new HashMap<>();
     private final JobProgress progress;
@@ -144,7 +144,7 @@ final class JobWorkload implements RecipeWorkload {
 
         /** Mount version 2 cannot take a run back, so the run counts as a failed one. */
         private void failLaunch(JobRun started, Consumer<Throwable> onEnd, String why) {
-            if (!node.zab().client().isActive(Feature.UNLAUNCHED_RUNS)) {
+            if (!node.zab().process().isActive(Feature.UNLAUNCHED_RUNS)) {
                 progress.onLaunch(started.token());
             }
             onEnd.accept(new NotLaunchedException(why));

@@ -1,9 +1,8 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.Codec;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.process.Lease;
-import io.zab.recipes.internal.state.Sessions;
 
 /**
  * Checks that a process's lease ends at most one lease after the start of its last successful read or its last open

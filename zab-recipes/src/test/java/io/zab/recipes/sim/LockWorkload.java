@@ -1,15 +1,14 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.recipes.Hold;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.process.SessionHold;
-import io.zab.recipes.internal.state.lock.LockExtension;
 import io.zab.recipes.internal.state.lock.LockState;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedSemaphore;

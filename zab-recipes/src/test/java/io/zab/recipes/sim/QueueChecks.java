@@ -1,22 +1,18 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
-import io.zab.recipes.internal.format.command.FailWithFrames;
-import io.zab.recipes.internal.format.command.DeliveryCommand;
-import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
-import io.zab.recipes.internal.state.Deletions;
-import io.zab.recipes.internal.state.queue.DeliveryLimits;
-import io.zab.recipes.internal.state.queue.MessageHistory;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.state.queue.MessageTables;
-import io.zab.recipes.internal.state.queue.TimedOffers;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,7 +109,8 @@ final class QueueChecks {
     }
 
     void afterRecord(LogEntry entry) {
-        PersistentMap<Long, Message> after = run.reference().node.parts().queues().messages();
+        PersistentMap<Long, Message> after =
+                run.reference().node.parts().queues().messages();
         QueueCommand command = unwrap(entry);
         OwnBoundsCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
         if (extended != null) {
@@ -127,7 +124,8 @@ final class QueueChecks {
             DeleteBatch purge = entry.command(DELETIONS, DELETES);
             boolean purged = purge != null
                     && row.value().status() != Message.Status.LEASED
-                    && purge.targets().contains(new DeleteBatch.Target(row.value().queue(), id));
+                    && purge.targets()
+                            .contains(new DeleteBatch.Target(row.value().queue(), id));
             if (purged) {
                 run.check(after.get(id) == null, "PurgeRemoves", "message %d survived its purge", id);
                 run.count(Activity.PURGED_MESSAGES);

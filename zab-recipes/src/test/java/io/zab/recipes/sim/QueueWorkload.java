@@ -1,6 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.node.console.Purge;

@@ -1,6 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
@@ -8,8 +7,8 @@ import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.protocol.PeerSettings;
 import io.zab.recipes.NameConflictException;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
 import io.zab.testkit.sim.Randoms;

@@ -1,11 +1,10 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.MountHost;
 import io.zab.Transaction;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.DispatchingStages;
-import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
@@ -18,7 +17,7 @@ final class Reference implements RecipeHost {
     private final Map<Long, Object> results = new HashMap<>();
 
     Reference(Settings settings) {
-        node.client().start(settings);
+        node.process().start(settings);
     }
 
     ReplicatedState state() {

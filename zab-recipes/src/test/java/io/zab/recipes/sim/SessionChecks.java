@@ -1,16 +1,15 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.process.ProcessKind;
+import io.zab.Codec;
+import io.zab.Zxid;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Tick;
-import io.zab.Codec;
-import io.zab.Zxid;
 import io.zab.recipes.internal.process.Lease;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.ProcessKind;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.Timers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,8 @@ final class SessionChecks {
     }
 
     void watch(SimNode node) {
-        RecipeClient client = node.zab().client();
-        client.observe(new StateListener() {
+        RecipeProcess process = node.zab().process();
+        process.observe(new StateListener() {
             private boolean hadSession;
 
             @Override
@@ -60,9 +59,9 @@ final class SessionChecks {
             }
 
             private void noteOwner() {
-                Lease lease = client.session().usableLease();
+                Lease lease = process.session().usableLease();
                 if (lease != null && owners.putIfAbsent(lease.session(), new Owner(node, lease)) == null) {
-                    if (client.host().kind() == ProcessKind.NODE) {
+                    if (process.host().kind() == ProcessKind.NODE) {
                         node.leaseBound.onLease(lease);
                     }
                     run.note(node.id(), "has session", new Zxid(lease.session()).toString());

@@ -37,7 +37,7 @@ final class SimClient {
                         settings.proposeTimeout(),
                         false,
                         ""));
-        host.engine().client().observe(new StateListener() {
+        host.engine().process().observe(new StateListener() {
             @Override
             public void afterRecord() {
                 run.guarded(() -> run.clients.checkViews(home, host));

@@ -1,6 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
@@ -15,10 +14,11 @@ import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.node.InstanceReporter;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.remote.RemoteHost;
 import io.zab.runtime.compare.StateHash;
 import io.zab.testkit.sim.ProcessClient;
@@ -47,7 +47,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private ProcessHost host;
     private RecipeNode recipes;
-    private RecipeClient client;
+    private RecipeProcess process;
     private Gateway gateway;
     private RemoteHost remote;
     private Object lastResult;
@@ -68,7 +68,8 @@ final class SimNode implements ProcessClient, RecipeHost {
         return gateway;
     }
 
-    RecipeNode server() { return recipes;
+    RecipeNode server() {
+        return recipes;
     }
 
     int id() {
@@ -145,8 +146,8 @@ final class SimNode implements ProcessClient, RecipeHost {
     public void start(ProcessHost started) {
         host = started;
         recipes = new RecipeNode(this);
-        client = recipes.client();
-        client.start(run.settings(host.peer()));
+        process = recipes.process();
+        process.start(run.settings(host.peer()));
         new InstanceReporter(recipes, () -> "host", "test").start();
         if (run.hasClients()) {
             gateway = new Gateway(recipes, () -> "simulated", token -> SimClient.RIGHTS);
@@ -182,15 +183,15 @@ final class SimNode implements ProcessClient, RecipeHost {
     public void onClosing() {
         closing = true;
         if (remote != null) {
-            close(remote.engine().client());
+            close(remote.engine().process());
         }
-        close(client);
+        close(process);
     }
 
-    private static void close(RecipeClient client) {
-        client.close("the node is closed");
-        if (!client.hasManagedTasks()) {
-            client.endSession();
+    private static void close(RecipeProcess process) {
+        process.close("the node is closed");
+        if (!process.hasManagedTasks()) {
+            process.endSession();
         }
     }
 
@@ -201,7 +202,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     }
 
     private void locked(Runnable action) {
-        synchronized (client) {
+        synchronized (recipes.process()) {
             action.run();
         }
     }
@@ -289,8 +290,8 @@ final class SimNode implements ProcessClient, RecipeHost {
         after(nanos, () -> {
             if (poll == polls) {
                 long wait = Math.min(
-                        client.poll(),
-                        remote == null ? Long.MAX_VALUE : zab().client().poll());
+                        process.poll(),
+                        remote == null ? Long.MAX_VALUE : zab().process().poll());
                 if (wait != Long.MAX_VALUE && (remote == null || poll == polls)) {
                     pollAfter(wait);
                 }
@@ -311,7 +312,7 @@ final class SimNode implements ProcessClient, RecipeHost {
     @Override
     public boolean isReachable(int peer) {
         return host.hasHeardFrom(
-                peer, client.settings().timeouts().followerTimeout().toNanos());
+                peer, process.settings().timeouts().followerTimeout().toNanos());
     }
 
     @Override

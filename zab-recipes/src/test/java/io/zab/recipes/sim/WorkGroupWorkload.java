@@ -1,11 +1,10 @@
 package io.zab.recipes.sim;
 
-import io.zab.recipes.internal.format.Session;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.state.work.Item;
 import io.zab.recipes.internal.state.work.WorkExtension;
 import io.zab.recipes.work.WorkGroup;
@@ -199,8 +198,7 @@ final class WorkGroupWorkload implements RecipeWorkload {
 
     /** Only the owner's own release or the end of its session takes an item away, so a failure moves no other items. */
     private void onOwnershipEnd(Item old, Item next, LogEntry entry) {
-        Session session =
-                run.reference().state().sessions().get(old.owner().session());
+        Session session = run.reference().state().sessions().get(old.owner().session());
         if (session == null) {
             run.count(Activity.ITEM_FAILOVERS);
         } else if (next != null && !old.target().isNone() && next.owner().equals(old.target())) {

@@ -1,14 +1,13 @@
 package io.zab.recipes.work;
 
-import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.MountHost;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.process.SessionHold;
-import io.zab.recipes.internal.state.work.WorkState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -68,9 +67,9 @@ class NamedWorkerTest extends ScriptedGroup {
             cluster.await(workers.get(node).drain());
         }
         cluster.node(node).connected = how != Stop.KILL;
-        cluster.zab(node).client().close("stopped by the test");
+        cluster.zab(node).process().close("stopped by the test");
         cluster.run();
-        cluster.zab(node).client().endSession();
+        cluster.zab(node).process().endSession();
         cluster.run();
         cluster.node(node).connected = false;
     }
@@ -188,7 +187,7 @@ class NamedWorkerTest extends ScriptedGroup {
         SessionHold kept = (SessionHold) ledger.hold(three.items().iterator().next());
         SessionHold other = (SessionHold) ledger.hold(one.items().iterator().next());
         stop(3, Stop.DRAIN);
-        WorkState work = cluster.node(1).recipes.parts().work();
+
         byte[] plan = Records.encode(
                 new WorkCommand.Plan(List.of(new WorkCommand.Move(kept.item(), kept.token(), other.claim()))));
         cluster.node(1).propose(plan, MountHost.Lane.CONTROL, GRACE, (result, failure) -> {});

@@ -23,11 +23,13 @@ class WorkFailoverTest extends ScriptedGroup {
     /** Ends a node's process: it stops communicating, and its holds no longer count. */
     private void kill(int node) {
         cluster.node(node).connected = false;
-        cluster.zab(node).client().close("killed by the test");
+        cluster.zab(node).process().close("killed by the test");
     }
 
     private void reportGone(int node, int to) {
-        cluster.node(to).recipes.onPeerGone(node, cluster.node(to).recipes.state().zxid());
+        cluster.node(to)
+                .recipes
+                .onPeerGone(node, cluster.node(to).recipes.state().zxid());
     }
 
     @Test

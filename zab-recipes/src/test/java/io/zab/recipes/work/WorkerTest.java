@@ -60,14 +60,14 @@ class WorkerTest extends ScriptedGroup {
         joinAll();
         putItems(6);
         List<Hold> holds = two.items().stream().map(ledger::hold).toList();
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         assertThat(holds).noneMatch(Hold::isValid);
-        assertThat(cluster.zab(2).client().hasManagedTasks()).isTrue();
+        assertThat(cluster.zab(2).process().hasManagedTasks()).isTrue();
 
         cluster.run();
         assertThat(holds).allMatch(hold -> hold.lost().isDone());
-        assertThat(cluster.zab(2).client().hasManagedTasks()).isFalse();
-        cluster.zab(2).client().endSession();
+        assertThat(cluster.zab(2).process().hasManagedTasks()).isFalse();
+        cluster.zab(2).process().endSession();
         cluster.run();
         assertThat(sizes()).containsExactly(3, 0, 3);
     }
@@ -78,7 +78,7 @@ class WorkerTest extends ScriptedGroup {
         Worker worker = join(2, two);
         put("a", 1);
         CompletableFuture<Void> drained = worker.drain();
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         cluster.run();
         assertThat(drained).isDone();
         assertThatThrownBy(drained::join).hasCauseInstanceOf(NodeClosedException.class);
@@ -88,7 +88,7 @@ class WorkerTest extends ScriptedGroup {
     void callsAfterCloseFail() {
         Worker worker = join(2, two);
         Worker joining = group(2).join(1, two);
-        cluster.zab(2).client().close("the node is closed");
+        cluster.zab(2).process().close("the node is closed");
         assertThatThrownBy(() -> group(2).join(1, two)).isInstanceOf(NodeClosedException.class);
         for (CompletableFuture<?> call : List.of(
                 group(2).put("a", 1), group(2).remove("a"), group(2).assignment(), worker.drain(), joining.joined())) {

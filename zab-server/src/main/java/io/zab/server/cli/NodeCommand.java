@@ -1,6 +1,5 @@
 package io.zab.server.cli;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -13,7 +12,7 @@ import io.zab.micrometer.RecipeMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.node.HeapMonitor;
-import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.server.access.ApiSecurity;
 import io.zab.server.http.Routes;
 import io.zab.server.kv.KvCommand;

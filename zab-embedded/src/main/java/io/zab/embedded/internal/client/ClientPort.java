@@ -1,12 +1,11 @@
 package io.zab.embedded.internal.client;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.node.gateway.Rights;
-import io.zab.recipes.internal.process.Engine;
 import io.zab.transport.netty.frames.FramePort;
 import io.zab.transport.netty.frames.FrameSocket;
 import java.io.IOException;

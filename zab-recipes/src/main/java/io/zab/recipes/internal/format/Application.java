@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.format;
 
-import io.zab.recipes.internal.state.Table;
-
 /** The service that a node belongs to. Each component is empty if it is not set. */
 public record Application(String name, String formerName, String namespace) {
     public static final Application UNNAMED = new Application("", "", "");

@@ -19,7 +19,7 @@ public final class FailureText {
 
     /**
      * Describes the exception and its root cause, which share the space if both are long. The exception's methods are
-     * the application's code, so the caller should not hold the client's monitor.
+     * the application's code, so the caller should not hold the monitor.
      */
     public static String of(Throwable thrown) {
         String outer = describe(thrown);

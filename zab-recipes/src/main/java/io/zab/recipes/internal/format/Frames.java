@@ -1,13 +1,13 @@
 package io.zab.recipes.internal.format;
 
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import io.zab.Codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes frames, and divides views among them. */
 public final class Frames {
@@ -56,11 +56,9 @@ public final class Frames {
         return 1 + record.length / Frames.UNIT_BYTES;
     }
 
-
     public static @Nullable Refusal checkLease(long nanos) {
         return nanos > 0 && nanos <= LEASE_MAX.toNanos()
                 ? null
                 : Refusal.invalid("the lease is " + Duration.ofNanos(nanos) + ". Use at most one hour on a client");
     }
-
 }

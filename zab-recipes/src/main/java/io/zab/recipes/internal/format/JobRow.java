@@ -97,5 +97,4 @@ public record JobRow(
     public static Refusal unknown(String name) {
         return new Refusal(Refusal.Cause.NOT_FOUND, "there is no " + named(name) + ". Check the name");
     }
-
 }

@@ -8,7 +8,7 @@ public final class Peers {
 
     private static final int LABELS = 16_384;
 
-private Peers() {}
+    private Peers() {}
 
     /** Returns whether a proposer is a client. */
     public static boolean isClient(int peer) {

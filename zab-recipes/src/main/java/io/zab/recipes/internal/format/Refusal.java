@@ -1,8 +1,8 @@
 package io.zab.recipes.internal.format;
 
-import io.zab.recipes.Limits;
 import io.zab.NotAppliedException;
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 
@@ -56,5 +56,4 @@ public record Refusal(Cause cause, String message) {
         return Refusal.limit("this node has " + Limits.CLAIMS_PER_SESSION
                 + " holds, waits and deliveries, which is the limit. Release or acknowledge some first");
     }
-
 }

@@ -1,13 +1,12 @@
 package io.zab.recipes.internal.format;
 
-import java.util.TreeSet;
 import io.zab.PeerId;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.job.JobStatus;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Presents a {@link JobRow} to the application. */
@@ -122,5 +121,4 @@ public record StatusView(String name, JobRow job, String schedule, SortedSet<Pee
         return new StatusView(
                 namespace.local(info.name()), info.job(), info.scheduleInForce(), new TreeSet<>(info.nodes()));
     }
-
 }

@@ -6,7 +6,6 @@ import io.zab.recipes.Overview;
 import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.config.Version;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.lock.Holder;
 import io.zab.recipes.queue.QueueStats;

@@ -3,7 +3,6 @@ package io.zab.recipes.internal.node;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.state.queue.QueueState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +19,8 @@ public final class DeadLetterLog implements QueueState.DeathListener {
 
     @Override
     public void onDied(long id, Message leased, String cause) {
-        if (node.isLeading() || leased.taker().session() == node.client().session().id()) {
+        if (node.isLeading()
+                || leased.taker().session() == node.process().session().id()) {
             LOG.warn(
                     "Message {} of {} is a dead letter after attempt {}. Redrive or discard it. Cause: {}",
                     id,

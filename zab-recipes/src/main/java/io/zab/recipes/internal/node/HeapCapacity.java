@@ -1,6 +1,6 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ final class HeapCapacity {
     /** The credit changes in steps of this part of the estimate, because a voter reports each change. */
     private static final int CREDIT_STEPS = 64;
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final ReplicatedState state;
     private volatile long credit;
     private long measuredCredit;
@@ -36,14 +36,14 @@ final class HeapCapacity {
     private long collectAt;
     private long collectionGap = COLLECTION_GAP_MIN_NANOS;
 
-    HeapCapacity(RecipeClient client, ReplicatedState state) {
-        this.client = client;
+    HeapCapacity(RecipeProcess process, ReplicatedState state) {
+        this.process = process;
         this.state = state;
     }
 
     /** Any thread. */
     long bytes() {
-        return Math.min(client.host().heapCapacity().orElse(estimate() + credit), Budget.BYTES_MAX - 1);
+        return Math.min(process.host().heapCapacity().orElse(estimate() + credit), Budget.BYTES_MAX - 1);
     }
 
     /** Returns a capacity that an earlier process with the same heap may have reported. */
@@ -56,7 +56,7 @@ final class HeapCapacity {
     }
 
     private long heap() {
-        return Math.min(client.host().heapBytes(), Budget.BYTES_MAX);
+        return Math.min(process.host().heapBytes(), Budget.BYTES_MAX);
     }
 
     private long estimate() {
@@ -65,7 +65,7 @@ final class HeapCapacity {
 
     /** Updates the credit. Garbage counts as used, so a measurement at any time is safe, and the best one stands. */
     void measure(long storeBytes) {
-        if (client.host().heapCapacity().isPresent()) {
+        if (process.host().heapCapacity().isPresent()) {
             return;
         }
         long[] allowances = state.allowances(storeBytes);
@@ -75,7 +75,7 @@ final class HeapCapacity {
         }
         // The serial and the parallel collector keep only two thirds of the heap for old objects.
         long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 3 * 2)
-                - client.host().usedHeapBytes();
+                - process.host().usedHeapBytes();
         long shown = Math.min(
                 state.footprint() + storeBytes + room - estimate(),
                 Arrays.stream(allowances).sum());
@@ -88,7 +88,7 @@ final class HeapCapacity {
         credit = Math.max(0, Math.max(shown, remaining)) / step * step;
         if (credit > before) {
             collectionGap = COLLECTION_GAP_MIN_NANOS;
-            collectAt = Math.min(collectAt, client.scheduler().now() + collectionGap);
+            collectAt = Math.min(collectAt, process.scheduler().now() + collectionGap);
         }
     }
 
@@ -98,10 +98,10 @@ final class HeapCapacity {
      * @param mayPause whether the node serves nothing that a long pause would harm
      */
     void collectIfDue(long storeBytes, boolean mayPause, Runnable then) {
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         if (collecting
                 || now < collectAt
-                || client.host().heapCapacity().isPresent()
+                || process.host().heapCapacity().isPresent()
                 || (heap() > QUICK_HEAP_BYTES && !mayPause)
                 || Arrays.stream(state.allowances(storeBytes)).sum() - credit < estimate() / 16) {
             return;
@@ -109,7 +109,7 @@ final class HeapCapacity {
         collecting = true;
         collectAt = now + collectionGap;
         collectionGap = Math.min(2 * collectionGap, COLLECTION_GAP_MAX_NANOS);
-        client.host().collectGarbage(() -> {
+        process.host().collectGarbage(() -> {
             collecting = false;
             measure(storeBytes);
             then.run();

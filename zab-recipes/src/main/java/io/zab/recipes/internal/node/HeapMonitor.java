@@ -2,17 +2,14 @@ package io.zab.recipes.internal.node;
 
 import static io.zab.recipes.internal.node.HeapCapacity.MIB;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.Heap;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +34,7 @@ public final class HeapMonitor implements StateListener {
     /** The store's size is reported in steps of this part of the capacity, and the store may always take one step. */
     static final int STORE_STEPS = 32;
 
-    
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final ReplicatedState state;
     private final HeapCapacity capacity;
     private final HeapReports reports;
@@ -52,8 +48,10 @@ public final class HeapMonitor implements StateListener {
     private long warnAt;
     private long warnedBytes;
 
-    HeapMonitor(RecipeNode node) { this.client = node.client(); this.state = node.state();
-        this.capacity = new HeapCapacity(client, state);
+    HeapMonitor(RecipeNode node) {
+        this.process = node.process();
+        this.state = node.state();
+        this.capacity = new HeapCapacity(process, state);
         this.reports = new HeapReports(node);
     }
 
@@ -85,7 +83,7 @@ public final class HeapMonitor implements StateListener {
 
     @Override
     public void afterRecord() {
-        if (client.host().heapBytes() == Long.MAX_VALUE) {
+        if (process.host().heapBytes() == Long.MAX_VALUE) {
             return;
         }
         footprint = state.footprint();
@@ -110,7 +108,7 @@ public final class HeapMonitor implements StateListener {
 
     /** Warns before a snapshot is read, because the node may not survive that. The caller need not hold the monitor. */
     void beforeRestore(long incomingBytes) {
-        synchronized (client) {
+        synchronized (process) {
             warnIfNearlyFull(incomingBytes, 0);
         }
     }
@@ -119,12 +117,12 @@ public final class HeapMonitor implements StateListener {
         if (nextCheck != null) {
             nextCheck.cancel();
         }
-        nextCheck = client.scheduler().after(nanos, this::check);
+        nextCheck = process.scheduler().after(nanos, this::check);
     }
 
     /** It runs regularly, because the heap, the voters and the store change without a record of the recipes. */
     private void check() {
-        if (client.isClosed()) {
+        if (process.isClosed()) {
             return;
         }
         long store = storeBytes.getAsLong();
@@ -135,7 +133,7 @@ public final class HeapMonitor implements StateListener {
                 && state.usedBytes() < RECOVERED_SHARE * state.budget().limit()) {
             warnedBytes = 0;
         }
-        if (client.host().notReadyReason() == null) {
+        if (process.host().notReadyReason() == null) {
             if (isNearlyFull()) {
                 capacity.collectIfDue(store, isUnready(), () -> checkAfter(0));
             }
@@ -154,7 +152,7 @@ public final class HeapMonitor implements StateListener {
         return active
                 && reports.verdict() != HeapReports.Verdict.FITS
                 && isNearlyFull()
-                && client.host().voters().contains(client.settings().self().value());
+                && process.host().voters().contains(process.settings().self().value());
     }
 
     /** Returns why this node must fail its readiness check, with the remedy. Any thread. */
@@ -171,11 +169,11 @@ public final class HeapMonitor implements StateListener {
 
     private String describeShortage(long bytes) {
         String takes = "The cluster's state takes " + bytes / MIB + " MiB, and this node's ";
-        return client.host().heapCapacity().isPresent()
+        return process.host().heapCapacity().isPresent()
                 ? takes + "zab.recipes.heap-capacity is " + capacity.bytes() / MIB
                         + " MiB. Remove data, or raise that setting to " + (bytes * 4 / 3 / MIB + 1)
                         + "MB and, if needed, the heap"
-                : takes + "heap of " + client.host().heapBytes() / MIB + " MiB holds " + capacity.bytes() / MIB
+                : takes + "heap of " + process.host().heapBytes() / MIB + " MiB holds " + capacity.bytes() / MIB
                         + " MiB safely. Remove data, or start the node with at least -Xmx" + capacity.heapMibFor(bytes)
                         + "m. For the whole budget of " + budgetBytes / MIB + " MiB it needs -Xmx"
                         + capacity.heapMibFor(budgetBytes + storeBytes.getAsLong())
@@ -186,10 +184,10 @@ public final class HeapMonitor implements StateListener {
         long bytes = recipeBytes + storeBytes.getAsLong();
         boolean heapIsFull = bytes > WARNING_SHARE * capacity.bytes();
         if ((!heapIsFull && usedBytes <= WARNING_SHARE * state.budget().limit())
-                || (client.scheduler().now() < warnAt && bytes < warnedBytes + warnedBytes / 5)) {
+                || (process.scheduler().now() < warnAt && bytes < warnedBytes + warnedBytes / 5)) {
             return;
         }
-        warnAt = client.scheduler().now() + WARNING_GAP_NANOS;
+        warnAt = process.scheduler().now() + WARNING_GAP_NANOS;
         warnedBytes = bytes;
         if (heapIsFull) {
             LOG.warn(describeShortage(bytes));

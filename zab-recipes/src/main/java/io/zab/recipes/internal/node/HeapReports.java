@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.MountHost;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.format.Heap;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.RecipeProcess;
+import io.zab.recipes.internal.state.Budget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -29,13 +29,15 @@ final class HeapReports {
     private static final long ABSENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final RecipeNode node;
-private final RecipeClient client;
+    private final RecipeProcess process;
     private final Budget budget;
     private final Map<Integer, Long> absentSince = new HashMap<>();
     private volatile Verdict verdict = Verdict.UNKNOWN;
     private boolean proposing;
 
-    HeapReports(RecipeNode node) { this.node = node; this.client = node.client();
+    HeapReports(RecipeNode node) {
+        this.node = node;
+        this.process = node.process();
         this.budget = node.state().budget();
     }
 
@@ -53,8 +55,8 @@ private final RecipeClient client;
         if (proposing) {
             return;
         }
-        Set<Integer> voters = client.host().voters();
-        int self = client.settings().self().value();
+        Set<Integer> voters = process.host().voters();
+        int self = process.settings().self().value();
         if (voters.contains(self)) {
             Heap reported = budget.heaps().get((long) self);
             // A voter that limits the cluster goes on doing so when the state fills its heap.
@@ -99,10 +101,10 @@ private final RecipeClient client;
 
     /** Forgets former voters, and small ones that are down. Release 0.5.0 also reported heaps that do not hold the state. */
     private void forgetAbsent(int self, Set<Integer> voters) {
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         absentSince
                 .keySet()
-                .removeIf(peer -> !voters.contains(peer) || client.host().isReachable(peer));
+                .removeIf(peer -> !voters.contains(peer) || process.host().isReachable(peer));
         for (var row : budget.heaps()) {
             int peer = row.key().intValue();
             Heap heap = row.value();
@@ -110,7 +112,7 @@ private final RecipeClient client;
             if (!forgets
                     && peer != self
                     && !heap.equals(Heap.TOO_SMALL)
-                    && !client.host().isReachable(peer)) {
+                    && !process.host().isReachable(peer)) {
                 Heap generous = new Heap(heap.capacity() + heap.capacity() / 32, heap.storeBytes());
                 boolean late = now - absentSince.computeIfAbsent(peer, any -> now) >= ABSENCE_NANOS;
                 forgets = (late || !budget.holds(generous)) && !isUsual(peer, generous.capacity(), voters);
@@ -123,11 +125,11 @@ private final RecipeClient client;
 
     private void propose(BudgetCommand command) {
         proposing = true;
-        client.host()
+        process.host()
                 .propose(
                         Records.encode(command),
                         MountHost.Lane.CONTROL,
-                        client.settings().proposeTimeout(),
+                        process.settings().proposeTimeout(),
                         (result, failure) -> proposing = false);
     }
 }

@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Instances;
 import java.util.Map;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node's row in {@link Instances} current, and on the leader removes the rows of nodes that have gone. A node
- * without an application, a namespace, a session or a rejected setting has no row. Runs under the client's monitor.
+ * without an application, a namespace, a session or a rejected setting has no row. Runs under the monitor.
  */
 public final class InstanceReporter implements StateListener {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NODE_ID_MAX = 65_535;
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Instances instances;
     private final Supplier<String> host;
     private final String version;
@@ -33,15 +33,15 @@ public final class InstanceReporter implements StateListener {
 
     public InstanceReporter(RecipeNode node, Supplier<String> host, String version) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
         this.instances = node.state().instances();
         this.host = host;
         this.version = version;
     }
 
     public void start() {
-        client.observe(this);
-        client.scheduler().after(POLL_NANOS, this::poll);
+        process.observe(this);
+        process.scheduler().after(POLL_NANOS, this::poll);
     }
 
     @Override
@@ -58,10 +58,10 @@ this.client = node.client();
     }
 
     private void poll() {
-        if (!client.isClosed()) {
+        if (!process.isClosed()) {
             findAbsentNodes();
             sendNext();
-            client.scheduler().after(POLL_NANOS, this::poll);
+            process.scheduler().after(POLL_NANOS, this::poll);
         }
     }
 
@@ -71,15 +71,15 @@ this.client = node.client();
             for (var row : instances.byPeer()) {
                 int peer = row.key().intValue();
                 if (peer <= NODE_ID_MAX
-                        && peer != client.settings().self().value()
-                        && !client.host().isReachable(peer)
+                        && peer != process.settings().self().value()
+                        && !process.host().isReachable(peer)
                         && node.state()
                                 .sessions()
                                 .matching(session -> session.peer() == peer)
                                 .isEmpty()) {
                     absent.put(
                             peer,
-                            absentSince.getOrDefault(peer, client.scheduler().now()));
+                            absentSince.getOrDefault(peer, process.scheduler().now()));
                 }
             }
         }
@@ -88,20 +88,20 @@ this.client = node.client();
 
     private void sendNext() {
         if (sending
-                || client.isClosed()
-                || !client.isActive(Feature.INSTANCES)
-                || client.host().isSuspended()) {
+                || process.isClosed()
+                || !process.isActive(Feature.INSTANCES)
+                || process.host().isSuspended()) {
             return;
         }
         InstanceCommand command = nextCommand();
-        if (command == null || client.host().notReadyReason() != null) {
+        if (command == null || process.host().notReadyReason() != null) {
             return;
         }
         byte[] record = Records.encode(command);
-        if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
+        if (record.length <= process.settings().payloadBytesMax().getAsInt()) {
             sending = true;
-            client.host()
-                    .propose(record, MountHost.Lane.CONTROL, client.settings().proposeTimeout(), (result, failure) -> {
+            process.host()
+                    .propose(record, MountHost.Lane.CONTROL, process.settings().proposeTimeout(), (result, failure) -> {
                         sending = false;
                         if (Boolean.TRUE.equals(result)) {
                             sendNext();
@@ -111,12 +111,12 @@ this.client = node.client();
     }
 
     private @Nullable InstanceCommand nextCommand() {
-        InstanceCommand.Describe own = client.description().describe(host.get(), version);
-        int self = client.settings().self().value();
+        InstanceCommand.Describe own = process.description().describe(host.get(), version);
+        int self = process.settings().self().value();
         InstanceCommand.Describe stored = instances.of(self);
         boolean listed = (stored != null && stored.process() == own.process())
-                || client.session().id() != 0
-                || !client.application().equals(Application.UNNAMED)
+                || process.session().id() != 0
+                || !process.application().equals(Application.UNNAMED)
                 || !own.rejections().isEmpty();
         if (listed && !own.equals(stored)) {
             return own;
@@ -126,11 +126,11 @@ this.client = node.client();
             return new InstanceCommand.Forget(self);
         }
         // A lease gives the nodes time to find a new leader.
-        long limit = client.scheduler().now() - client.settings().lease().toNanos();
+        long limit = process.scheduler().now() - process.settings().lease().toNanos();
         return absentSince.entrySet().stream()
                 .filter(absent -> absent.getValue() <= limit
                         && instances.of(absent.getKey()) != null
-                        && !client.host().isReachable(absent.getKey())
+                        && !process.host().isReachable(absent.getKey())
                         && node.isLeading())
                 .map(absent -> new InstanceCommand.Forget(absent.getKey()))
                 .findFirst()

@@ -1,17 +1,15 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.MountHost;
 import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Tick;
-import io.zab.MountHost;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.Timers;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +75,7 @@ public final class LeaderDuties {
     }
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Map<Integer, Gone> gone = new TreeMap<>();
     private @Nullable Term term;
     private long lastTick;
@@ -90,7 +88,7 @@ public final class LeaderDuties {
 
     LeaderDuties(RecipeNode node) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
     }
 
     boolean isLeading() {
@@ -102,11 +100,11 @@ this.client = node.client();
             ledEpoch = epoch;
             offset = knownOffset;
         }
-        Term begun = new Term(epoch, client.scheduler().now());
+        Term begun = new Term(epoch, process.scheduler().now());
         term = begun;
         begun.requestVersionAt = afterReconnects();
         // This leader does not know which failures its predecessor saw, so it suspects every session.
-        if (client.host().isActive()) {
+        if (process.host().isActive()) {
             begun.toSuspect.add(SessionCommand.ALL_PEERS);
         }
         patrol(begun);
@@ -125,7 +123,7 @@ this.client = node.client();
         Timers timers = node.state().timers();
         if (restored || timers.lastTick() != lastTick) {
             lastTick = timers.lastTick();
-            long shown = timers.time() - client.scheduler().now();
+            long shown = timers.time() - process.scheduler().now();
             // A tick that was held back started no timer, so the offset from before it is still safe.
             knownOffset = timers.wasHeldBack() ? Math.max(knownOffset, shown) : shown;
         }
@@ -138,9 +136,9 @@ this.client = node.client();
     // ---- Versions
 
     private long afterReconnects() {
-        return client.scheduler().now()
+        return process.scheduler().now()
                 + RECONNECT_TIMEOUTS
-                        * client.settings().timeouts().followerTimeout().toNanos();
+                        * process.settings().timeouts().followerTimeout().toNanos();
     }
 
     /** Activates the newest version while all voters are up, so that its first use needs only a quorum. */
@@ -148,14 +146,14 @@ this.client = node.client();
         if (node.state().version() == Records.VERSION || current.upgrading) {
             return;
         }
-        long now = client.scheduler().now();
-        byte[] upgrade = node.state().upgradeRecord(client.host().activeVersion());
+        long now = process.scheduler().now();
+        byte[] upgrade = node.state().upgradeRecord(process.host().activeVersion());
         if (upgrade != null) {
             current.upgrading = true;
             propose(upgrade, (result, failure) -> current.upgrading = false);
-        } else if (!client.host().isActive() || now >= current.requestVersionAt) {
+        } else if (!process.host().isActive() || now >= current.requestVersionAt) {
             current.requestVersionAt = now + VERSION_REQUEST_GAP_NANOS;
-            client.host().requestVersion();
+            process.host().requestVersion();
         }
     }
 
@@ -192,14 +190,14 @@ this.client = node.client();
             if (current.nextTick != null) {
                 current.nextTick.cancel();
             }
-            current.nextTick = client.scheduler().at(due, () -> tick(current));
+            current.nextTick = process.scheduler().at(due, () -> tick(current));
         }
     }
 
     private void tick(Term current) {
         current.nextTick = null;
         // The monitor is held, so the state that the tick refers to was applied before this reading of the clock.
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         if (isCurrent(current) && tickDue(current) <= now) {
             current.ticking = true;
             current.tickedAt = now;
@@ -211,7 +209,7 @@ this.client = node.client();
                 current.ticking = false;
                 if (partial) {
                     // The pause lets slower followers keep up, so that their reads do not wait for several ticks.
-                    current.tickedAt = client.scheduler().now();
+                    current.tickedAt = process.scheduler().now();
                 }
                 scheduleTick();
             });
@@ -228,7 +226,7 @@ this.client = node.client();
      */
     void onFollowerSync(int peer) {
         if (term != null) {
-            term.syncedAt = client.scheduler().now();
+            term.syncedAt = process.scheduler().now();
             term.tickedSinceSync = false;
             term.requestVersionAt = Math.min(term.requestVersionAt, afterReconnects());
             scheduleTick();
@@ -243,12 +241,12 @@ this.client = node.client();
 
     void onPeerGone(int peer, long appliedZxid) {
         long lifetime =
-                GONE_TIMEOUTS * client.settings().timeouts().followerTimeout().toNanos();
+                GONE_TIMEOUTS * process.settings().timeouts().followerTimeout().toNanos();
         gone.put(
                 peer,
                 new Gone(
                         new SessionCommand.ReleaseGone(peer, appliedZxid),
-                        client.scheduler().now() + lifetime));
+                        process.scheduler().now() + lifetime));
         if (term != null) {
             releaseGone(term);
         }
@@ -260,7 +258,7 @@ this.client = node.client();
         }
         upgrade(current);
         releaseGone(current);
-        int self = client.settings().self().value();
+        int self = process.settings().self().value();
         Set<Integer> watched = new TreeSet<>();
         for (Session session : node.state().sessions().matching(each -> !each.isSuspected())) {
             watched.add(node.state().clients().nodeOf(session.peer()));
@@ -268,32 +266,32 @@ this.client = node.client();
         for (int peer : watched) {
             if (peer != self
                     && !current.suspecting.contains(peer)
-                    && !client.host().isReachable(peer)) {
+                    && !process.host().isReachable(peer)) {
                 current.toSuspect.add(peer);
             }
         }
         detachFromLostServers(current, self);
-        if (client.host().isActive()) {
+        if (process.host().isActive()) {
             List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
         }
         // A standalone node has no peers to watch.
         boolean idle = current.toSuspect.isEmpty()
                 && current.suspecting.isEmpty()
                 && node.state().version() == Records.VERSION
-                && client.host().isStandalone();
+                && process.host().isStandalone();
         long gap = idle
                 ? IDLE_PATROL_NANOS
-                : client.settings().timeouts().heartbeat().toNanos();
-        client.scheduler().after(gap, () -> patrol(current));
+                : process.settings().timeouts().heartbeat().toNanos();
+        process.scheduler().after(gap, () -> patrol(current));
     }
 
     /** A server detaches its own clients. This frees the rows of those that ended together with their server. */
     private void detachFromLostServers(Term current, int self) {
         Clients clients = node.state().clients();
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         current.serverSeenAt.keySet().retainAll(clients.servers());
         for (int server : clients.servers()) {
-            if (server == self || client.host().isReachable(server)) {
+            if (server == self || process.host().isReachable(server)) {
                 current.serverSeenAt.remove(server);
             } else if (now - current.serverSeenAt.computeIfAbsent(server, any -> now) >= SERVER_LOST_NANOS) {
                 current.serverSeenAt.remove(server);
@@ -315,18 +313,16 @@ this.client = node.client();
     }
 
     private void releaseGone(Term current) {
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         gone.values().removeIf(each -> each.until() <= now);
         gone.forEach((peer, each) -> {
             if (!node.state().sessions().releasedBy(each.command()).isEmpty() && current.releasing.add(peer)) {
-                propose(
-                        Records.encode(each.command()),
-                        (result, failure) -> current.releasing.remove(peer));
+                propose(Records.encode(each.command()), (result, failure) -> current.releasing.remove(peer));
             }
         });
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        client.host().propose(record, MountHost.Lane.URGENT, client.settings().proposeTimeout(), completion);
+        process.host().propose(record, MountHost.Lane.URGENT, process.settings().proposeTimeout(), completion);
     }
 }

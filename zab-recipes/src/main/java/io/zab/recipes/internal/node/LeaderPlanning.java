@@ -1,10 +1,10 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.WorkCommand;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.work.GroupIndex;
@@ -23,7 +23,7 @@ import java.util.Set;
 
 /** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
 public final class LeaderPlanning implements StateListener {
-    /** Keeps one record, and the time for which the client's monitor is held, short. */
+    /** Keeps one record, and the time for which the monitor is held, short. */
     private static final int MOVES_PER_PLAN = 512;
 
     private static final int PLAN_HEADER_BYTES = 16;
@@ -31,7 +31,7 @@ public final class LeaderPlanning implements StateListener {
     private static final int PLANS_IN_FLIGHT_MAX = 64;
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final WorkState work;
     private final Set<String> dirty = new LinkedHashSet<>();
     private final Set<String> inFlight = new HashSet<>();
@@ -45,9 +45,9 @@ public final class LeaderPlanning implements StateListener {
 
     LeaderPlanning(RecipeNode node) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
         this.work = node.parts().work();
-        this.backoff = new StartBackoff(client.scheduler());
+        this.backoff = new StartBackoff(process.scheduler());
     }
 
     @Override
@@ -70,7 +70,7 @@ this.client = node.client();
     private void exclude(ClaimId worker) {
         String group = work.worker(worker).group();
         if (excluded.add(worker)) {
-            client.scheduler().after(work.settingsOf(group).restNanos(), () -> {
+            process.scheduler().after(work.settingsOf(group).restNanos(), () -> {
                 excluded.remove(worker);
                 replan(group);
             });
@@ -95,7 +95,7 @@ this.client = node.client();
     private void schedulePlan() {
         if (!scheduled && !dirty.isEmpty() && inFlight.size() < PLANS_IN_FLIGHT_MAX) {
             scheduled = true;
-            client.scheduler().after(0, this::planNext);
+            process.scheduler().after(0, this::planNext);
         }
     }
 
@@ -118,18 +118,18 @@ this.client = node.client();
         }
         int limit = Math.min(
                 MOVES_PER_PLAN,
-                (client.settings().payloadBytesMax().getAsInt() - PLAN_HEADER_BYTES) / WorkCommand.Move.ENCODED_BYTES);
+                (process.settings().payloadBytesMax().getAsInt() - PLAN_HEADER_BYTES) / WorkCommand.Move.ENCODED_BYTES);
         List<WorkCommand.Move> moves = nextMoves(group, index, limit);
         if (moves.isEmpty()) {
             return;
         }
         inFlight.add(group);
-        client.host()
+        process.host()
                 .propose(
                         Records.encode(new WorkCommand.Plan(moves)),
                         MountHost.Lane.CONTROL,
-                        client.settings().proposeTimeout(),
-                        (result, failure) -> client.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
+                        process.settings().proposeTimeout(),
+                        (result, failure) -> process.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
                             inFlight.remove(group);
                             replan(group);
                         }));
@@ -154,7 +154,7 @@ this.client = node.client();
     }
 
     private long heartbeatNanos() {
-        return client.settings().timeouts().heartbeat().toNanos();
+        return process.settings().timeouts().heartbeat().toNanos();
     }
 
     /**
@@ -166,10 +166,10 @@ this.client = node.client();
             deferredSince.remove(group);
             return false;
         }
-        long now = client.scheduler().now();
-        long limit = client.settings().timeouts().followerTimeout().toNanos() / 2;
+        long now = process.scheduler().now();
+        long limit = process.settings().timeouts().followerTimeout().toNanos() / 2;
         if (deferredSince.putIfAbsent(group, now) == null) {
-            client.scheduler().at(now + limit, () -> replan(group));
+            process.scheduler().at(now + limit, () -> replan(group));
         }
         return now - deferredSince.getOrDefault(group, now) < limit;
     }
@@ -184,7 +184,8 @@ this.client = node.client();
         boolean replaced = sessions.of(peer).stream().anyMatch(session -> session.id() > claim.session());
         return !replaced
                 && server != 0
-                && (server == client.settings().self().value() || client.host().isReachable(server));
+                && (server == process.settings().self().value()
+                        || process.host().isReachable(server));
     }
 
     private int peerOf(ClaimId claim) {
@@ -217,7 +218,7 @@ this.client = node.client();
     }
 
     private int outsideLoad(ClaimId claim, WorkState.Member worker) {
-        boolean onLeader = peerOf(claim) == client.settings().self().value();
+        boolean onLeader = peerOf(claim) == process.settings().self().value();
         return Math.max(
                 worker.load(), onLeader ? work.settingsOf(worker.group()).leaderReserve() : 0);
     }

@@ -1,13 +1,13 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.config.Version;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.config.ConfigState;
 import io.zab.recipes.internal.state.config.LockKey;
@@ -34,7 +34,7 @@ public final class LockKeySweeper implements StateListener {
     private record Observation(long revision, long nanos) {}
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final ConfigState store;
     private final LockState locks;
     private final Map<String, Observation> observed = new TreeMap<>();
@@ -44,23 +44,20 @@ public final class LockKeySweeper implements StateListener {
 
     LockKeySweeper(RecipeNode node) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
         this.store = node.parts().config();
         this.locks = node.parts().locks();
     }
 
     private boolean hasWork() {
-        return !store.lockKeys.isEmpty()
-                && node.isLeading()
-                && node.state().has(Feature.BUDGET)
-                && !client.isClosed();
+        return !store.lockKeys.isEmpty() && node.isLeading() && node.state().has(Feature.BUDGET) && !process.isClosed();
     }
 
     @Override
     public void afterRecord() {
         if (!scheduled && hasWork()) {
             scheduled = true;
-            client.scheduler().after(GAP_NANOS, this::sweep);
+            process.scheduler().after(GAP_NANOS, this::sweep);
         }
     }
 
@@ -81,7 +78,7 @@ this.client = node.client();
 
     private void sweepPage() {
         int operationsMax = Math.min(
-                Limits.TXN_OPERATIONS, client.settings().payloadBytesMax().getAsInt() / OPERATION_BYTES);
+                Limits.TXN_OPERATIONS, process.settings().payloadBytesMax().getAsInt() / OPERATION_BYTES);
         List<Operation> batch = new ArrayList<>();
         for (int i = 0; i < KEYS_PER_ROUND; i++) {
             String key = store.lockKeys.higher(cursor);
@@ -114,7 +111,7 @@ this.client = node.client();
             return true;
         }
         // The log's time stands still in an idle cluster, and does not show when a hold ended.
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         Observation first = observed.merge(
                 key,
                 new Observation(version.revision(), now),
@@ -130,11 +127,11 @@ this.client = node.client();
     private void flush(List<Operation> batch) {
         if (!batch.isEmpty()) {
             inFlight++;
-            client.host()
+            process.host()
                     .propose(
                             Records.encode(new ConfigCommand.Commit(0, batch)),
                             MountHost.Lane.PRIORITY,
-                            client.settings().proposeTimeout(),
+                            process.settings().proposeTimeout(),
                             (result, failure) -> inFlight--);
             batch.clear();
         }

@@ -1,43 +1,58 @@
 package io.zab.recipes.internal.node;
 
+import io.zab.concurrent.ZabFuture;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.KeyHistory;
+import io.zab.recipes.internal.format.config.Version;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.config.KeyReads;
 import io.zab.recipes.internal.state.config.ConfigState;
-import io.zab.recipes.internal.process.RecipeClient;
-import java.util.concurrent.CompletableFuture;
-import io.zab.recipes.config.Entry;
-import io.zab.concurrent.ZabFuture;
-import org.jspecify.annotations.Nullable;
-import io.zab.recipes.internal.format.config.Version;
-import io.zab.recipes.internal.format.config.ConfigView;
 import java.util.List;
-import io.zab.recipes.internal.format.Query;
-import java.util.function.Function;
-import io.zab.recipes.internal.process.RecipeHost;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a node's own configuration store, without a copy. */
-record NodeKeyReads(RecipeClient client, ConfigState config) implements KeyReads {
-@Override public <T> CompletableFuture<T> read(Query query, Function<ConfigView, T> reader) {
-return client.read(config::view, view -> reader.apply((ConfigView) view));
-}
+record NodeKeyReads(RecipeProcess process, ConfigState config) implements KeyReads {
+    @Override
+    public <T> CompletableFuture<T> read(Query query, Function<ConfigView, T> reader) {
+        return process.read(config::view, view -> reader.apply((ConfigView) view));
+    }
 
-@Override public CompletableFuture<Optional<Entry>> getLocal(String key) {
-return client.host().isSuspended() ? ZabFuture.failed(RecipeClient.suspendedException()) : ZabFuture.completed(client.callLocked(config::view).get(key));
-}
+    @Override
+    public CompletableFuture<Optional<Entry>> getLocal(String key) {
+        return process.host().isSuspended()
+                ? ZabFuture.failed(RecipeProcess.suspendedException())
+                : ZabFuture.completed(process.callLocked(config::view).get(key));
+    }
 
-@Override public List<Version> versions(String key) {
-KeyHistory history = client.callLocked(config::view).keys().get(key);
-return history == null ? List.of() : history.versions();
-}
+    @Override
+    public List<Version> versions(String key) {
+        KeyHistory history = process.callLocked(config::view).keys().get(key);
+        return history == null ? List.of() : history.versions();
+    }
 
-@Override public boolean versionsLeadWatches() { return true; }
+    @Override
+    public boolean versionsLeadWatches() {
+        return true;
+    }
 
-@Override public ConfigView store() { return config.view(); }
+    @Override
+    public ConfigView store() {
+        return config.view();
+    }
 
-@Override public ConfigView.@Nullable Revision lastRevision() { return config.lastRevision(); }
+    @Override
+    public ConfigView.@Nullable Revision lastRevision() {
+        return config.lastRevision();
+    }
 
-@Override public void fetchTurn(Query.Changes query, RecipeHost.Completion completion) {
-completion.complete(new Turn(config.view(), query.reset(), true), null);
-}
+    @Override
+    public void fetchTurn(Query.Changes query, RecipeHost.Completion completion) {
+        completion.complete(new Turn(config.view(), query.reset(), true), null);
+    }
 }

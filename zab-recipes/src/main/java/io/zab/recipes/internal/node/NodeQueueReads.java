@@ -1,41 +1,41 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.process.Views;
-import io.zab.recipes.internal.process.queue.QueueReads;
-import io.zab.recipes.internal.state.RecipeParts;
-import java.time.Duration;
-import io.zab.MountHost;
-import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import io.zab.recipes.internal.format.command.QueueCommand;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.process.VersionGate;
-import io.zab.recipes.internal.state.Table;
-import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
-import io.zab.recipes.internal.state.queue.QueueState;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
+import io.zab.recipes.internal.process.Views;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import io.zab.recipes.internal.state.RecipeParts;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a node's own queues. */
 record NodeQueueReads(RecipeParts parts, Views views) implements QueueReads {
-@Override public @Nullable Bounds createdWith(String queue) { return parts.queues().boundsOf(queue); }
+    @Override
+    public @Nullable Bounds createdWith(String queue) {
+        return parts.queues().boundsOf(queue);
+    }
 
-@Override public boolean mayInherit() { return false; }
+    @Override
+    public boolean mayInherit() {
+        return false;
+    }
 
-@Override public Answer load(String queue) { return views.recent(new Query.QueueLoad(queue, 0), Duration.ZERO); }
+    @Override
+    public Answer load(String queue) {
+        return views.recent(new Query.QueueLoad(queue, 0), Duration.ZERO);
+    }
 
-@Override public Set<String> knownKeys(String queue) { return parts.queues().extension().keysOf(queue).keySet(); }
+    @Override
+    public Set<String> knownKeys(String queue) {
+        return parts.queues().extension().keysOf(queue).keySet();
+    }
 
-@Override public @Nullable Refusal checkMemory(String queue, long bytes, View.QueueLoad load) { return parts.state().checkMemory(queue, bytes); }
+    @Override
+    public @Nullable Refusal checkMemory(String queue, long bytes, View.QueueLoad load) {
+        return parts.state().checkMemory(queue, bytes);
+    }
 }

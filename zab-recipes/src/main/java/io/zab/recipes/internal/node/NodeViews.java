@@ -1,44 +1,40 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.Overview;
-import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.process.job.VoterClock;
-import io.zab.recipes.internal.process.queue.QueueReads;
-import java.util.Set;
-import io.zab.recipes.internal.process.config.KeyReads;
-import io.zab.recipes.internal.state.Queries;
-import java.util.Collection;
-import io.zab.recipes.internal.format.OwnerChange;
-import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
+import io.zab.recipes.Overview;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.Views;
-import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.process.config.KeyReads;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import io.zab.recipes.internal.state.Queries;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.work.WorkState;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Computes views from a node's state on demand. */
 public final class NodeViews implements Views {
     final RecipeNode node;
-private final Queries queries;
-private final QueueReads queues;
+    private final Queries queries;
+    private final QueueReads queues;
     private final ReplicatedState state;
 
     NodeViews(RecipeNode node) {
         this.node = node;
         this.state = node.state();
-this.queries = new Queries(node.parts());
-this.queues = new NodeQueueReads(node.parts(), this);
+        this.queries = new Queries(node.parts());
+        this.queues = new NodeQueueReads(node.parts(), this);
     }
 
     @Override
@@ -48,7 +44,7 @@ this.queues = new NodeQueueReads(node.parts(), this);
 
     @Override
     public List<Session> ownSessions() {
-        return state.sessions().of(node.client().settings().self().value());
+        return state.sessions().of(node.process().settings().self().value());
     }
 
     @Override
@@ -95,13 +91,12 @@ this.queues = new NodeQueueReads(node.parts(), this);
 
     @Override
     public void read(Query query, MountHost.Lane lane, Duration deadline, RecipeHost.Completion completion) {
-        node.client()
+        node.process()
                 .host()
                 .readBarrier(
                         lane,
                         deadline,
-                        (reached, failure) ->
-                                completion.complete(failure == null ? answer(query) : null, failure));
+                        (reached, failure) -> completion.complete(failure == null ? answer(query) : null, failure));
     }
 
     @Override
@@ -111,7 +106,7 @@ this.queues = new NodeQueueReads(node.parts(), this);
 
     @Override
     public Answer recent(Query query, Duration ageMax) {
-        return node.client().callLocked(() -> answer(query));
+        return node.process().callLocked(() -> answer(query));
     }
 
     @Override
@@ -119,27 +114,57 @@ this.queues = new NodeQueueReads(node.parts(), this);
         return answer(query);
     }
 
-Answer answer(Query query) {
-if (query instanceof Query.Summary summary) { return OverviewViews.answer(node, summary); }
-else if (query instanceof Query.Time) { return node.engine().jobs().timeForClient(); }
-return query instanceof Query.LimitBytes ? Answer.of(node.heap().limit()) : queries.answer(query);
-}
+    Answer answer(Query query) {
+        if (query instanceof Query.Summary summary) {
+            return OverviewViews.answer(node, summary);
+        } else if (query instanceof Query.Time) {
+            return node.engine().jobs().timeForClient();
+        }
+        return query instanceof Query.LimitBytes ? Answer.of(node.heap().limit()) : queries.answer(query);
+    }
 
-@Override public Collection<String> changedLocks() { return node.parts().locks().changedNames(); }
+    @Override
+    public Collection<String> changedLocks() {
+        return node.parts().locks().changedNames();
+    }
 
-@Override public @Nullable String openedLatch() { return node.parts().latches().justOpened(); }
+    @Override
+    public @Nullable String openedLatch() {
+        return node.parts().latches().justOpened();
+    }
 
-@Override public boolean restoresAnswers() { return true; }
+    @Override
+    public boolean restoresAnswers() {
+        return true;
+    }
 
-@Override public boolean has(Feature feature) { return state.has(feature); }
+    @Override
+    public boolean has(Feature feature) {
+        return state.has(feature);
+    }
 
-@Override public Overview overview(Namespace namespace, @Nullable Set<String> listed) { return OverviewReader.read(node, namespace, name -> listed == null || listed.contains(name)); }
+    @Override
+    public Overview overview(Namespace namespace, @Nullable Set<String> listed) {
+        return OverviewReader.read(node, namespace, name -> listed == null || listed.contains(name));
+    }
 
-@Override public QueueReads queues() { return queues; }
+    @Override
+    public QueueReads queues() {
+        return queues;
+    }
 
-@Override public KeyReads keys() { return new NodeKeyReads(node.client(), node.parts().config()); }
+    @Override
+    public KeyReads keys() {
+        return new NodeKeyReads(node.process(), node.parts().config());
+    }
 
-@Override public VoterClock newClock(Runnable onChange) { return new VoterPoll(node.client(), node.parts(), onChange); }
+    @Override
+    public VoterClock newClock(Runnable onChange) {
+        return new VoterPoll(node.process(), node.parts(), onChange);
+    }
 
-@Override public void onNameUsed(Namespace namespace, String local) { node.names().watch(namespace, local); }
+    @Override
+    public void onNameUsed(Namespace namespace, String local) {
+        node.names().watch(namespace, local);
+    }
 }

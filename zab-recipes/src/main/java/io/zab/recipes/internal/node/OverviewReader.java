@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.Peers;
 import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Overview;
@@ -8,7 +7,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.job.JobState;
 import io.zab.recipes.internal.state.lock.LockState;
@@ -27,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Builds one {@link Overview}. It holds the client's monitor, and so delays the apply thread, for one pass over the
+ * Builds one {@link Overview}. It holds the monitor, and so delays the apply thread, for one pass over the
  * queues, workers and jobs. Lock requests are far more numerous, so it counts them afterwards in an immutable view.
  */
 public final class OverviewReader {
@@ -57,7 +56,7 @@ public final class OverviewReader {
         PersistentMap<ClaimId, LockState.Request> requests;
         Overview.JobTotals jobTotals;
         Map<Long, PeerId> peers = new HashMap<>();
-        synchronized (node.client()) {
+        synchronized (node.process()) {
             requests = node.parts().locks().requests();
             Sessions sessions = node.state().sessions();
             sessions.matching(any -> true).forEach(session -> peers.put(session.id(), Peers.label(session.peer())));

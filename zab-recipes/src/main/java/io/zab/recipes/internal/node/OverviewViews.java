@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
@@ -8,14 +7,11 @@ import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.state.job.JobViews;
 import io.zab.recipes.job.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,7 +28,7 @@ public final class OverviewViews {
             return Answer.refused(Refusal.invalid(Checks.quote(query.name()) + " is not the prefix of a namespace"));
         }
         Set<String> listed = query.listed().map(TreeSet::new).orElse(null);
-        Overview overview = node.client().views().overview(namespace, listed);
+        Overview overview = node.process().views().overview(namespace, listed);
         List<View> parts = new ArrayList<>();
         Overview.Totals totals = overview.totals();
         Overview.JobTotals jobs = overview.jobTotals();
@@ -60,8 +56,8 @@ public final class OverviewViews {
                 .forEach(group ->
                         parts.add(new View.GroupSummary(group.name(), group.owned(), group.unowned(), group.items())));
         overview.jobs()
-                .forEach(job -> parts.add(Objects.requireNonNull(node.parts().jobs().info(namespace.full(job.name())))));
+                .forEach(job ->
+                        parts.add(Objects.requireNonNull(node.parts().jobs().info(namespace.full(job.name())))));
         return new Answer(parts);
     }
-
 }

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
 import io.zab.FailoverStep;
 import io.zab.Mount;
@@ -16,13 +15,13 @@ import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LocalProcess;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.RecipeThreads;
-import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link RecipeNode} on a real node. It is the mount's state machine and listener.
  *
- * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox
+ * <p>The node's protocol thread must not wait for the monitor. So events and completions go through an inbox
  * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
  * anyway.
  */
@@ -76,7 +75,7 @@ public final class RecipeMount extends RecipeThreads
     };
 
     private final RecipeNode recipes;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private volatile @Nullable MountHost host;
     private volatile @Nullable Thread applyThread;
     private volatile long appliedZxid;
@@ -84,10 +83,10 @@ public final class RecipeMount extends RecipeThreads
     public RecipeMount(CoordinationOptions options) {
         super(options);
         this.recipes = new RecipeNode(this);
-        this.client = recipes.client();
-        identify(client);
+        this.process = recipes.process();
+        identify(process);
         LargestUser largest = new LargestUser(recipes);
-        client.setExplainer(refusal -> largest.explain(refusal, options.namespace()));
+        process.setExplainer(refusal -> largest.explain(refusal, options.namespace()));
     }
 
     @Override
@@ -133,7 +132,7 @@ public final class RecipeMount extends RecipeThreads
     public void restore(DataInputStream in) throws IOException {
         applyThread = Thread.currentThread();
         recipes.restore(in);
-        synchronized (client) {
+        synchronized (process) {
             appliedZxid = recipes.state().zxid();
         }
     }
@@ -225,7 +224,7 @@ public final class RecipeMount extends RecipeThreads
     private void forward(CompletableFuture<?> future, Completion completion) {
         var unused = future.whenComplete((result, failure) -> {
             try {
-                if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(client)) {
+                if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(process)) {
                     runLocked(() -> completion.complete(result, null));
                 } else {
                     post(() -> completion.complete(result, failure));
@@ -312,7 +311,7 @@ public final class RecipeMount extends RecipeThreads
         }
         host = started;
         NodeStatus status = started.node().status();
-        client.start(new Settings(
+        process.start(new Settings(
                 status.id(),
                 new SecureRandom().nextLong(),
                 lease,
@@ -320,7 +319,7 @@ public final class RecipeMount extends RecipeThreads
                 started.timeouts(),
                 started.proposeTimeout(),
                 started::payloadBytesMax));
-        client.runLocked(new InstanceReporter(recipes, LocalProcess::host, LocalProcess.VERSION)::start);
+        process.runLocked(new InstanceReporter(recipes, LocalProcess::host, LocalProcess.VERSION)::start);
         startTimer("zab-" + status.cluster() + "-" + status.id() + "-recipes");
     }
 
@@ -354,7 +353,7 @@ public final class RecipeMount extends RecipeThreads
 
     @Override
     public void onFatalError(Throwable cause) {
-        post(() -> client.close("the node has stopped (" + cause.getMessage() + ")"));
+        post(() -> process.close("the node has stopped (" + cause.getMessage() + ")"));
     }
 
     @Override
@@ -367,7 +366,7 @@ public final class RecipeMount extends RecipeThreads
         if (host == null) {
             return;
         }
-        client.close("the node is closed");
+        process.close("the node is closed");
         stopThreads();
     }
 }

@@ -1,15 +1,14 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.state.RecipeParts;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
+import io.zab.recipes.internal.state.RecipeParts;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,36 +21,35 @@ public final class ShadowedNames implements StateListener {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NAMES_MAX = 1000;
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final RecipeParts parts;
     /** The first names that the application has used, and whether each has been reported. */
     private final Map<String, Boolean> reported = new ConcurrentHashMap<>();
 
     private boolean scheduled;
 
-    ShadowedNames(RecipeClient client, RecipeParts parts) {
-        this.client = client;
+    ShadowedNames(RecipeProcess process, RecipeParts parts) {
+        this.process = process;
         this.parts = parts;
-        client.observe(this);
+        process.observe(this);
     }
 
     /** Watches the name if the namespace is this node's own. Any thread. */
     void watch(Namespace namespace, String local) {
         if (!namespace.name().isEmpty()
-                && namespace.name().equals(client.application().namespace())
+                && namespace.name().equals(process.application().namespace())
                 && reported.size() < NAMES_MAX
                 && Checks.name("name", local) == null
                 && reported.putIfAbsent(local, false) == null) {
-            client.runLocked(this::afterRecord);
+            process.runLocked(this::afterRecord);
         }
-        
     }
 
     @Override
     public void afterRecord() {
         if (!scheduled && !reported.isEmpty()) {
             scheduled = true;
-            client.scheduler().after(CHECK_NANOS, this::check);
+            process.scheduler().after(CHECK_NANOS, this::check);
         }
     }
 
@@ -61,10 +59,12 @@ public final class ShadowedNames implements StateListener {
     }
 
     private boolean isInUse(String name) {
-return parts.state().isInUse(name) || parts.jobs().job(name) != null || parts.config().current(name).present();
-}
+        return parts.state().isInUse(name)
+                || parts.jobs().job(name) != null
+                || parts.config().current(name).present();
+    }
 
-private void check() {
+    private void check() {
         scheduled = false;
         reported.forEach((name, done) -> {
             if (!done && isInUse(name)) {
@@ -74,7 +74,7 @@ private void check() {
                                 + " share no holds, messages, runs or values. If this service has just gained its"
                                 + " namespace, stop its older instances and move their data with inNamespace(\"\")",
                         Checks.quote(name),
-                        Checks.quote(client.application().namespace()));
+                        Checks.quote(process.application().namespace()));
             }
         });
     }

@@ -1,26 +1,25 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.process.job.Jobs;
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.queue.QueueState;
+import io.zab.recipes.internal.process.job.Jobs;
 import io.zab.recipes.internal.state.queue.TimedOffers;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** On the leader, releases the {@link TimedOffers} that are due. All methods run under the client's monitor. */
+/** On the leader, releases the {@link TimedOffers} that are due. All methods run under the monitor. */
 public final class TimedReleases implements StateListener {
     private static final long GAP_MILLIS = 20;
     /** The clocks may be set during a wait. */
     private static final long WAIT_MAX_MILLIS = 1_000;
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final TimedOffers offers;
     private final Jobs clock;
     private Scheduler.@Nullable Alarm alarm;
@@ -29,7 +28,7 @@ public final class TimedReleases implements StateListener {
 
     TimedReleases(RecipeNode node) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
         this.offers = node.parts().queues().timedOffers;
         this.clock = node.engine().jobs();
     }
@@ -51,11 +50,11 @@ this.client = node.client();
         if (alarm != null) {
             alarm.cancel();
         }
-        alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(millis), this::check);
+        alarm = process.scheduler().after(TimeUnit.MILLISECONDS.toNanos(millis), this::check);
     }
 
     private void check() {
-        awaited = node.isLeading() && !client.isClosed() ? offers.nextTime() : Long.MAX_VALUE;
+        awaited = node.isLeading() && !process.isClosed() ? offers.nextTime() : Long.MAX_VALUE;
         if (awaited == Long.MAX_VALUE) {
             clock.releaseClock();
             return;
@@ -67,11 +66,11 @@ this.client = node.client();
             checkAfter(Math.min(WAIT_MAX_MILLIS, awaited - now.getAsLong()));
         } else {
             awaited = Long.MIN_VALUE;
-            client.host()
+            process.host()
                     .propose(
                             Records.encode(new TimedOfferCommand.Release(now.getAsLong())),
                             MountHost.Lane.CONTROL,
-                            client.settings().proposeTimeout(),
+                            process.settings().proposeTimeout(),
                             (result, failure) -> checkAfter(GAP_MILLIS));
         }
     }

@@ -1,28 +1,19 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.process.job.VoterClock;
-import io.zab.recipes.internal.state.RecipeParts;
 import io.zab.MountHost;
-import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.format.JobRow;
-import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.process.Scheduler;
-import io.zab.recipes.internal.state.job.JobState;
+import io.zab.recipes.internal.process.RecipeProcess;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.state.RecipeParts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Measures the voters' time by asking for their clocks through the log, and reports this voter's own. */
 final class VoterPoll extends VoterClock {
@@ -43,23 +34,29 @@ final class VoterPoll extends VoterClock {
 
     private Map<Integer, Sample> lastSamples = Map.of();
 
-
     private boolean reporting;
 
     private boolean askedAgain;
-private @Nullable Round round;
-private final RecipeParts parts;
+    private @Nullable Round round;
+    private final RecipeParts parts;
 
-VoterPoll(RecipeClient client, RecipeParts parts, Runnable onChange) { super(client, onChange); this.parts = parts; }
+    VoterPoll(RecipeProcess process, RecipeParts parts, Runnable onChange) {
+        super(process, onChange);
+        this.parts = parts;
+    }
 
-@Override protected void begin(long id) { round = new Round(id, steadyMillis()); ask(round); }
+    @Override
+    protected void begin(long id) {
+        round = new Round(id, steadyMillis());
+        ask(round);
+    }
 
     private void ask(Round asked) {
-        long wait = client.settings().timeouts().followerTimeout().toNanos();
+        long wait = process.settings().timeouts().followerTimeout().toNanos();
         propose(
                 new JobCommand.AskTime(asked.id),
-                client.settings().proposeTimeout(),
-                (result, failure) -> client.scheduler().after(wait, () -> {
+                process.settings().proposeTimeout(),
+                (result, failure) -> process.scheduler().after(wait, () -> {
                     if (isMeasuring(asked.id) && !conclude(asked, false)) {
                         ask(asked);
                     }
@@ -67,7 +64,7 @@ VoterPoll(RecipeClient client, RecipeParts parts, Runnable onChange) { super(cli
     }
 
     @Override
-protected void afterRecord() {
+    protected void afterRecord() {
         JobCommand command = parts.jobs().takeTimeCommand();
         Round current = round != null && isMeasuring(round.id) ? round : null;
         if (command instanceof JobCommand.AskTime ask) {
@@ -92,7 +89,7 @@ protected void afterRecord() {
 
     /** Ends the round if all voters, or else a majority, have reported. Returns whether it did. */
     private boolean conclude(Round ending, boolean needsAll) {
-        Set<Integer> voters = client.host().voters();
+        Set<Integer> voters = process.host().voters();
         int majority = voters.size() / 2 + 1;
         List<Sample> samples = voters.stream()
                 .filter(ending.samples::containsKey)
@@ -102,7 +99,7 @@ protected void afterRecord() {
             return false;
         }
         lastSamples = ending.samples;
-adopt(samples, majority);
+        adopt(samples, majority);
         return true;
     }
 
@@ -111,20 +108,20 @@ adopt(samples, majority);
         askedAgain = true;
         if (!reporting) {
             reporting = true;
-            client.scheduler().after(0, () -> client.gate(Feature.JOBS).whenOpen(this::report));
+            process.scheduler().after(0, () -> process.gate(Feature.JOBS).whenOpen(this::report));
         }
     }
 
     private void report(@Nullable RuntimeException closed) {
         askedAgain = false;
         if (closed != null
-                || !client.host().voters().contains(client.settings().self().value())) {
+                || !process.host().voters().contains(process.settings().self().value())) {
             reporting = false;
             return;
         }
         propose(
-                new JobCommand.ReportTime(client.host().wallMillis()),
-                client.settings().timeouts().followerTimeout(),
+                new JobCommand.ReportTime(process.host().wallMillis()),
+                process.settings().timeouts().followerTimeout(),
                 (result, failure) -> {
                     reporting = false;
                     if (askedAgain) {
@@ -134,6 +131,6 @@ adopt(samples, majority);
     }
 
     private void propose(JobCommand command, Duration deadline, RecipeHost.Completion completion) {
-        client.host().propose(Records.encode(command), MountHost.Lane.URGENT, deadline, completion);
+        process.host().propose(Records.encode(command), MountHost.Lane.URGENT, deadline, completion);
     }
 }

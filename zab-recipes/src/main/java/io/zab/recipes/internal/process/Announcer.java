@@ -1,15 +1,13 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.Announce;
-import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.state.Applications;
-import io.zab.recipes.internal.state.NameOrigins;
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
+import io.zab.recipes.internal.format.command.Records;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,33 +17,33 @@ import org.slf4j.LoggerFactory;
 final class Announcer implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private long announcedSession;
     private int announcedVersion;
 
-    Announcer(RecipeClient client) {
-        this.client = client;
+    Announcer(RecipeProcess process) {
+        this.process = process;
     }
 
     /** Returns whether the session's claims may be sent. If not, they are flushed after the announcement. */
     boolean announce(long session) {
-        
+
         if (!isMissing(session)) {
             return true;
         }
-        int version = client.host().activeVersion();
+        int version = process.host().activeVersion();
         if (announcedSession != session || announcedVersion != version) {
             announcedVersion = version;
             announcedSession = session;
-            var announce = new Announce(session, client.application());
-            byte[] record = client.isActive(Feature.LAPSING_OWNERS)
-                    ? Records.encode(new AnnounceOrigin(announce, Objects.requireNonNull(client.origin())))
+            var announce = new Announce(session, process.application());
+            byte[] record = process.isActive(Feature.LAPSING_OWNERS)
+                    ? Records.encode(new AnnounceOrigin(announce, Objects.requireNonNull(process.origin())))
                     : Records.encode(announce);
-            client.outbox().send(record, failure -> {
+            process.outbox().send(record, failure -> {
                 if (failure == null) {
-                    client.views()
-                            .fetch(new Query.NamespaceConflict(session, client.application()), Announcer::logConflict);
-                    client.claims().flush();
+                    process.views()
+                            .fetch(new Query.NamespaceConflict(session, process.application()), Announcer::logConflict);
+                    process.claims().flush();
                 }
             });
         }
@@ -61,16 +59,17 @@ final class Announcer implements StateListener {
 
     /** Returns whether the session needs an announcement that has not been applied. */
     boolean isMissing(long session) {
-        return client.application().isNamed()
-                && client.isActive(Feature.APPLICATIONS)
-                && !client.views().isAnnounced(session, client.isActive(Feature.LAPSING_OWNERS));
+        return process.application().isNamed()
+                && process.isActive(Feature.APPLICATIONS)
+                && !process.views().isAnnounced(session, process.isActive(Feature.LAPSING_OWNERS));
     }
 
     /** Covers a session that is older than the active version. */
     @Override
     public void afterRecord() {
-        if (client.application().isNamed() && announcedVersion != client.host().activeVersion()) {
-            Lease lease = client.session().usableLease();
+        if (process.application().isNamed()
+                && announcedVersion != process.host().activeVersion()) {
+            Lease lease = process.session().usableLease();
             if (lease != null) {
                 announce(lease.session());
             }

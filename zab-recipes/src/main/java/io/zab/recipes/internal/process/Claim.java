@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from
- * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the client's monitor.
+ * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the monitor.
  */
 public abstract class Claim {
-    protected final RecipeClient client;
+    protected final RecipeProcess process;
 
     // Maintained by Claims.
     ClaimId id = ClaimId.NONE;
@@ -24,8 +24,8 @@ public abstract class Claim {
     /** The number of the last release or other outbox command that this node issued before the claim. */
     long follows;
 
-    protected Claim(RecipeClient client) {
-        this.client = client;
+    protected Claim(RecipeProcess process) {
+        this.process = process;
     }
 
     /** Returns {@link ClaimId#NONE} while the claim waits for a session, and after it has ended. */
@@ -50,7 +50,7 @@ public abstract class Claim {
 
     /** The command was applied, but the state has no such claim now. By default it is submitted again. */
     protected void onMissing() {
-        client.claims().resubmit(this);
+        process.claims().resubmit(this);
     }
 
     /** The claim was rejected, the session was lost or the node has closed. The claim has been removed. */

@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
@@ -12,8 +10,8 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Claims {
     private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Set<Claim> unsent = new LinkedHashSet<>();
     private final Map<ClaimId, Claim> sent = new LinkedHashMap<>();
     private long requests;
@@ -40,17 +38,17 @@ public final class Claims {
     private boolean retryScheduled;
     private long lastSentAt;
 
-    Claims(RecipeClient client) {
-        this.client = client;
+    Claims(RecipeProcess process) {
+        this.process = process;
     }
 
     public void add(Claim claim) {
-        if (client.isClosed()) {
-            claim.fail(client.closedException());
+        if (process.isClosed()) {
+            claim.fail(process.closedException());
         } else if (unsent.size() + sent.size() + withdrawing >= Limits.CLAIMS_PER_SESSION) {
             claim.fail(Refusal.tooManyClaims().toException());
         } else {
-            claim.follows = client.outbox().issued();
+            claim.follows = process.outbox().issued();
             resubmit(claim);
         }
     }
@@ -62,9 +60,9 @@ public final class Claims {
 
     void resubmit(Claim claim) {
         forget(claim);
-        claim.queuedAt = client.scheduler().now();
+        claim.queuedAt = process.scheduler().now();
         unsent.add(claim);
-        client.session().demand();
+        process.session().demand();
         flush();
         scheduleSweep();
     }
@@ -91,7 +89,7 @@ public final class Claims {
             return;
         }
         withdrawing++;
-        client.outbox().send(Records.encode(new SessionCommand.Withdraw(id)), failure -> {
+        process.outbox().send(Records.encode(new SessionCommand.Withdraw(id)), failure -> {
             withdrawing--;
             waiter.done(failure);
         });
@@ -99,8 +97,8 @@ public final class Claims {
 
     void flush() {
         Lease lease =
-                unsent.isEmpty() || retryScheduled ? null : client.session().usableLease();
-        if (lease != null && !client.announcer().announce(lease.session())) {
+                unsent.isEmpty() || retryScheduled ? null : process.session().usableLease();
+        if (lease != null && !process.announcer().announce(lease.session())) {
             return;
         }
         while (lease != null && !unsent.isEmpty()) {
@@ -110,7 +108,7 @@ public final class Claims {
                 return;
             }
             unsent.remove(claim);
-            lastSentAt = client.scheduler().now();
+            lastSentAt = process.scheduler().now();
         }
     }
 
@@ -120,7 +118,7 @@ public final class Claims {
             return task.runIn(lease.session());
         }
         ClaimId id = new ClaimId(lease.session(), requests + 1);
-        if (!client.host()
+        if (!process.host()
                 .tryPropose(claim.command(id), RecipeHost.NEVER, (result, failure) -> onResult(id, result, failure))) {
             return false;
         }
@@ -134,7 +132,7 @@ public final class Claims {
     private void flushWhenThereMayBeRoom() {
         if (!retryScheduled) {
             retryScheduled = true;
-            client.scheduler().after(ROOM_RETRY_NANOS, () -> {
+            process.scheduler().after(ROOM_RETRY_NANOS, () -> {
                 retryScheduled = false;
                 flush();
             });
@@ -156,7 +154,7 @@ public final class Claims {
         } else if (result instanceof Refusal suspected && suspected.cause() == Refusal.Cause.SESSION_SUSPECTED) {
             resubmit(claim);
         } else if (Boolean.FALSE.equals(result) && mayHaveOvertakenRelease(claim)) {
-            client.scheduler().after(Outbox.RETRY_NANOS, () -> {
+            process.scheduler().after(Outbox.RETRY_NANOS, () -> {
                 if (sent.containsKey(id)) {
                     resubmit(claim);
                 }
@@ -175,11 +173,11 @@ public final class Claims {
 
     /** Releases can queue in the outbox or be retried, so the claim may have found the resource held by this node. */
     boolean mayHaveOvertakenRelease(Claim claim) {
-        return client.outbox().hasPendingThrough(claim.follows);
+        return process.outbox().hasPendingThrough(claim.follows);
     }
 
     void refreshChanged() {
-        for (ClaimId id : client.views().changedClaims()) {
+        for (ClaimId id : process.views().changedClaims()) {
             Claim claim = sent.get(id);
             if (claim != null) {
                 refresh(claim);
@@ -192,7 +190,7 @@ public final class Claims {
     }
 
     private void refresh(Claim claim) {
-        if (client.views().hasClaim(claim.id)) {
+        if (process.views().hasClaim(claim.id)) {
             claim.applied = true;
             claim.refresh();
         } else if (claim.applied) {
@@ -208,9 +206,9 @@ public final class Claims {
         sweepScheduled = true;
         // Wait a little longer than the command that opens the session, so that its failure can be reported as the
         // cause.
-        long timeout = Checks.nanos(client.settings().proposeTimeout()) + 4 * Outbox.RETRY_NANOS;
-        client.scheduler().at(waitingSince(unsent.iterator().next()) + timeout, () -> {
-            long now = client.scheduler().now();
+        long timeout = Checks.nanos(process.settings().proposeTimeout()) + 4 * Outbox.RETRY_NANOS;
+        process.scheduler().at(waitingSince(unsent.iterator().next()) + timeout, () -> {
+            long now = process.scheduler().now();
             List<Claim> late = unsent.stream()
                     .takeWhile(claim -> now - waitingSince(claim) >= timeout)
                     .toList();
@@ -225,10 +223,10 @@ public final class Claims {
     }
 
     private NotAppliedException notSent(long millis) {
-        String peer = "Not applied: "
-                + client.host().kind().name(client.settings().self());
-        Lease lease = client.session().usableLease();
-        if (lease != null && client.announcer().isMissing(lease.session())) {
+        String peer =
+                "Not applied: " + process.host().kind().name(process.settings().self());
+        Lease lease = process.session().usableLease();
+        if (lease != null && process.announcer().isMissing(lease.session())) {
             return new DeadlinePassedException(
                     peer + " could not announce its application within " + millis + " ms. Try again");
         }
@@ -236,7 +234,7 @@ public final class Claims {
                 ? new OverloadedException(
                         peer + " stayed at its outstandingMax limit for " + millis + " ms. Back off and retry")
                 : new DeadlinePassedException(peer + " had no session within " + millis + " ms. Cause: "
-                        + client.session().describeMissing());
+                        + process.session().describeMissing());
     }
 
     public void failAll(RuntimeException failure) {

@@ -19,24 +19,24 @@ public final class Conflicts {
      */
     public static Optional<String> find(Coordination zab) {
         Engine engine = Engine.of(zab);
-        return Optional.ofNullable(checkNamespace(engine.client()).refusal())
-                .or(() -> engine.client().callLocked(engine.jobs()::conflictSinceStart))
+        return Optional.ofNullable(checkNamespace(engine.process()).refusal())
+                .or(() -> engine.process().callLocked(engine.jobs()::conflictSinceStart))
                 .map(Refusal::message);
     }
 
     /** Returns whether the cluster checks this node's namespace, and has not accepted it in the current session. */
     public static boolean isNamespaceUnconfirmed(Coordination zab) {
-        RecipeClient client = Engine.of(zab).client();
-        return client.application().isNamed()
-                && client.isActive(Feature.APPLICATIONS)
-                && (!client.callLocked(() ->
-                                client.views().isAnnounced(client.session().id(), false))
-                        || checkNamespace(client).first(View.Amount.class).isEmpty());
+        RecipeProcess process = Engine.of(zab).process();
+        return process.application().isNamed()
+                && process.isActive(Feature.APPLICATIONS)
+                && (!process.callLocked(() ->
+                                process.views().isAnnounced(process.session().id(), false))
+                        || checkNamespace(process).first(View.Amount.class).isEmpty());
     }
 
-    private static Answer checkNamespace(RecipeClient client) {
-        long session = client.callLocked(client.session()::id);
-        return client.views()
-                .recent(new Query.NamespaceConflict(session, client.application()), Duration.ofMillis(100));
+    private static Answer checkNamespace(RecipeProcess process) {
+        long session = process.callLocked(process.session()::id);
+        return process.views()
+                .recent(new Query.NamespaceConflict(session, process.application()), Duration.ofMillis(100));
     }
 }

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.process.lock.LockClient;
 import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -13,13 +12,6 @@ import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
-import io.zab.recipes.internal.node.DeadLetterLog;
-import io.zab.recipes.internal.node.LockKeySweeper;
-import io.zab.recipes.internal.node.NodeViews;
-import io.zab.recipes.internal.node.OverviewReader;
-import io.zab.recipes.internal.node.OverviewViews;
-import io.zab.recipes.internal.node.ShadowedNames;
-import io.zab.recipes.internal.node.TimedReleases;
 import io.zab.recipes.internal.process.barrier.BarrierHandle;
 import io.zab.recipes.internal.process.config.ConfigHandle;
 import io.zab.recipes.internal.process.config.NamespacedConfig;
@@ -27,25 +19,17 @@ import io.zab.recipes.internal.process.counter.CounterHandle;
 import io.zab.recipes.internal.process.job.ControlHandle;
 import io.zab.recipes.internal.process.job.JobHandle;
 import io.zab.recipes.internal.process.job.Jobs;
-import io.zab.recipes.internal.process.job.RunnerClient;
+import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.internal.process.latch.Latches;
 import io.zab.recipes.internal.process.lock.Candidates;
 import io.zab.recipes.internal.process.lock.ElectionHandle;
+import io.zab.recipes.internal.process.lock.LocalLocks;
 import io.zab.recipes.internal.process.lock.LockHandle;
 import io.zab.recipes.internal.process.lock.LockRequests;
 import io.zab.recipes.internal.process.lock.ThreadOwnedLock;
 import io.zab.recipes.internal.process.queue.Consumers;
 import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.internal.process.work.WorkGroups;
-import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.barrier.BarrierState;
-import io.zab.recipes.internal.state.config.ConfigState;
-import io.zab.recipes.internal.state.counter.CounterState;
-import io.zab.recipes.internal.state.job.JobState;
-import io.zab.recipes.internal.state.latch.LatchState;
-import io.zab.recipes.internal.state.lock.LockState;
-import io.zab.recipes.internal.state.queue.QueueState;
-import io.zab.recipes.internal.state.work.WorkState;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
@@ -63,49 +47,48 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the handles of one process, and stops their background work. Only the {@code run} methods start threads. */
 public final class Engine {
     private static volatile @Nullable Function<Coordination, Engine> lookup;
 
-    private final RecipeClient client;
-    private volatile @Nullable LockClient locks;
+    private final RecipeProcess process;
+    private volatile @Nullable LocalLocks locks;
     private final ThreadOwnedLock.Owners owners = new ThreadOwnedLock.Owners();
     private final Candidates candidates;
     private final ConfigHandle config;
-    
+
     private final WorkGroups groups;
-    
-    
+
     private final Latches latches;
-    
+
     private final Jobs jobs;
     private final Consumers consumers;
 
-    public Engine(RecipeClient client) {
-this.client = client;
-config = new ConfigHandle(client);
-latches = new Latches(client);
-candidates = new Candidates(client);
-groups = new WorkGroups(client);
-jobs = new Jobs(client);
-consumers = new Consumers(client);
-}
+    public Engine(RecipeProcess process) {
+        this.process = process;
+        config = new ConfigHandle(process);
+        latches = new Latches(process);
+        candidates = new Candidates(process);
+        groups = new WorkGroups(process);
+        jobs = new Jobs(process);
+        consumers = new Consumers(process);
+    }
 
-/** Returns what the locks share. It is created for the first handle, so other processes skip its work for each record. */
-private LockClient locks() {
-LockClient shared = locks;
-return shared != null ? shared : client.callLocked(() -> locks = Objects.requireNonNullElseGet(locks, () -> new LockClient(client)));
-}
+    /** Returns what the locks share. It is created for the first handle, so other processes skip its work for each record. */
+    private LocalLocks locks() {
+        LocalLocks shared = locks;
+        return shared != null
+                ? shared
+                : process.callLocked(() -> locks = Objects.requireNonNullElseGet(locks, () -> new LocalLocks(process)));
+    }
 
     public String fullName(Namespace namespace, String name) {
-        return client.fullName(namespace, name);
+        return process.fullName(namespace, name);
     }
 
     /** Lets {@link #of} work without a public method in {@link Coordination}. */
@@ -121,25 +104,17 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
         return jobs;
     }
 
-    public RecipeClient client() {
-        return client;
+    public RecipeProcess process() {
+        return process;
     }
 
-
-
-
-
-
-
-
-
     public long limitBytes() {
-        Answer limit = client.views().recent(new Query.LimitBytes(), Duration.ZERO);
+        Answer limit = process.views().recent(new Query.LimitBytes(), Duration.ZERO);
         return limit.isEmpty() ? Limits.TOTAL_BYTES : limit.amount();
     }
 
     public long usedBytes() {
-        return client.views().recent(new Query.UsedBytes(), Duration.ZERO).amount();
+        return process.views().recent(new Query.UsedBytes(), Duration.ZERO).amount();
     }
 
     /**
@@ -148,10 +123,8 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
      * @param listed null for all names
      */
     public Overview overviewOf(Namespace namespace, @Nullable Set<String> listed) {
-        return client.views().overview(namespace, listed);
+        return process.views().overview(namespace, listed);
     }
-
-
 
     /**
      * Stops all consumers, runners and workers before it waits for any, so that their timeouts run together.
@@ -159,12 +132,12 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
      * @param timeout replaces the timeouts of consumers and runners, unless it is null
      */
     public void finishBackgroundWork(Scope scope, @Nullable Duration timeout) {
-        List<QueueConsumer> consuming = client.callLocked(() -> consumers.in(scope));
-        List<RunnerClient> runners = client.callLocked(jobs::all).stream()
+        List<QueueConsumer> consuming = process.callLocked(() -> consumers.in(scope));
+        List<LocalRunner> runners = process.callLocked(jobs::all).stream()
                 .filter(runner -> scope.covers(runner.scope()))
                 .toList();
         if (timeout != null) {
-            client.runLocked(() -> {
+            process.runLocked(() -> {
                 consumers.stopWithin(scope, timeout);
                 runners.forEach(runner -> runner.stopWithin(timeout));
             });
@@ -187,7 +160,7 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
 
     /** Stops all consumers, runners and workers without waiting. The timeout applies where their options set none. */
     public void beginStop(Scope scope, Duration timeout) {
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             consumers.stopWithDefault(scope, timeout);
             jobs.all().stream()
                     .filter(runner -> scope.covers(runner.scope()))
@@ -199,7 +172,7 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
     /** Takes no further work, and waits for the node's running work within its timeouts. It interrupts nothing. */
     public void drainBackgroundWork() {
         List<CompletableFuture<Void>> drains = new ArrayList<>();
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             drains.addAll(consumers.drain());
             jobs.all().forEach(runner -> drains.add(runner.drain()));
         });
@@ -212,19 +185,19 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
     }
 
     public FencedLock lock(String name) {
-        return new LockHandle(new LockRequests(client, locks(), Kind.LOCK, name, 1), 1, owners);
+        return new LockHandle(new LockRequests(process, locks(), Kind.LOCK, name, 1), 1, owners);
     }
 
     public FencedReadWriteLock readWriteLock(String name) {
-        return LockHandle.readWrite(client, locks(), name, owners);
+        return LockHandle.readWrite(process, locks(), name, owners);
     }
 
     public FencedSemaphore semaphore(String name, int permits) {
-        return new LockRequests(client, locks(), Kind.SEMAPHORE, name, permits);
+        return new LockRequests(process, locks(), Kind.SEMAPHORE, name, permits);
     }
 
     public Election election(String name) {
-        return new ElectionHandle(new LockRequests(client, locks(), Kind.ELECTION, name, 1), candidates);
+        return new ElectionHandle(new LockRequests(process, locks(), Kind.ELECTION, name, 1), candidates);
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
@@ -232,7 +205,7 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
     }
 
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options, Scope scope) {
-        return new QueueHandle<>(client, consumers, scope, name, codec, options);
+        return new QueueHandle<>(process, consumers, scope, name, codec, options);
     }
 
     public ConfigStore config() {
@@ -268,7 +241,7 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
     }
 
     public Counter counter(String name) {
-        return new CounterHandle(client, name);
+        return new CounterHandle(process, name);
     }
 
     public Latch latch(String name, int count) {
@@ -276,6 +249,6 @@ return shared != null ? shared : client.callLocked(() -> locks = Objects.require
     }
 
     public Barrier barrier(String name, int parties) {
-        return new BarrierHandle(client, name, parties);
+        return new BarrierHandle(process, name, parties);
     }
 }

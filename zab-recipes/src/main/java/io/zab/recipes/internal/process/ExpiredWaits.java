@@ -23,11 +23,11 @@ final class ExpiredWaits {
         boolean retried;
     }
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Map<String, Group> groups = new HashMap<>();
 
-    ExpiredWaits(RecipeClient client) {
-        this.client = client;
+    ExpiredWaits(RecipeProcess process) {
+        this.process = process;
     }
 
     void add(Wait<?> wait) {
@@ -51,7 +51,7 @@ final class ExpiredWaits {
         Group group = groups.get(wait.name);
         boolean replaced = group != null && group.retried && group.waits.contains(wait);
         long nanos = Math.min(replaced ? KEEP_AFTER_RETRY_NANOS : KEEP_NANOS, wait.keepGrantNanosMax());
-        client.scheduler().after(nanos, () -> {
+        process.scheduler().after(nanos, () -> {
             if (wait.expireGrant() && replaced && group != null) {
                 List.copyOf(group.waits).forEach(Wait::withdrawIfAbandoned);
             }

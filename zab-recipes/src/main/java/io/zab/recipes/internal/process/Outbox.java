@@ -40,19 +40,19 @@ public final class Outbox {
         }
     }
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final ArrayDeque<Item> queued = new ArrayDeque<>();
     private final Set<Item> awaited = new LinkedHashSet<>();
     private int inFlight;
     private long issued;
 
-    Outbox(RecipeClient client) {
-        this.client = client;
+    Outbox(RecipeProcess process) {
+        this.process = process;
     }
 
     public void send(byte[] record, Waiter waiter) {
-        if (client.isClosed()) {
-            waiter.done(client.closedException());
+        if (process.isClosed()) {
+            waiter.done(process.closedException());
             return;
         }
         Item item = new Item(record, waiter, ++issued);
@@ -79,15 +79,15 @@ public final class Outbox {
     }
 
     private void propose(Item item) {
-        client.host().propose(item.record, MountHost.Lane.CONTROL, RecipeHost.NEVER, (result, failure) -> {
+        process.host().propose(item.record, MountHost.Lane.CONTROL, RecipeHost.NEVER, (result, failure) -> {
             if (failure == null || failure instanceof ResultLostException) {
                 inFlight--;
                 if (awaited.remove(item)) {
                     item.waiter.done(null);
                 }
                 pump();
-            } else if (!client.isClosed()) {
-                client.scheduler().after(RETRY_NANOS, () -> propose(item));
+            } else if (!process.isClosed()) {
+                process.scheduler().after(RETRY_NANOS, () -> propose(item));
             }
         });
     }

@@ -14,7 +14,7 @@ public interface Platform {
         return 0;
     }
 
-    /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
+    /** Runs the application's code later, without the monitor. Tasks may run concurrently. */
     void dispatch(Runnable task);
 
     /** Like {@link #dispatch}, for a short task of the recipes that must not wait for the application's callbacks. */
@@ -30,7 +30,7 @@ public interface Platform {
         return 0;
     }
 
-    /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
+    /** Asks for an earlier {@link RecipeProcess#poll()}, because a nearer deadline was scheduled. */
     void wakeUp();
 
     /** Stops the node, because a failure has left the recipes' work half done. Any thread. */

@@ -1,10 +1,9 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
-import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.format.command.Records;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -13,9 +12,9 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link RecipeClient} needs from its node or its server. The simulator implements it too.
+ * What a {@link RecipeProcess} needs from its node or its server. The simulator implements it too.
  *
- * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
+ * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the
  * monitor. A completion runs later, while the caller holds that monitor.
  */
 public interface RecipeHost extends Platform {
@@ -62,7 +61,9 @@ public interface RecipeHost extends Platform {
     }
 
     /** Returns how messages name this kind of process. */
-default ProcessKind kind() { return ProcessKind.NODE; }
+    default ProcessKind kind() {
+        return ProcessKind.NODE;
+    }
 
     /** Returns the ids of the voters, as far as this node knows. */
     default Set<Integer> voters() {
@@ -73,7 +74,7 @@ default ProcessKind kind() { return ProcessKind.NODE; }
      * Proposes a record. Records are applied in the order of these calls.
      *
      * @throws io.zab.OverloadedException only on the waiting lane, instead of calling the completion. So use that lane
-     *     only to begin a {@link RecipeClient#operation}
+     *     only to begin a {@link RecipeProcess#operation}
      */
     void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);
 
@@ -86,7 +87,7 @@ default ProcessKind kind() { return ProcessKind.NODE; }
         return true;
     }
 
-    /** See {@link MountHost#propose}. Only a real node supports it. The caller must not hold the client's monitor. */
+    /** See {@link MountHost#propose}. Only a real node supports it. The caller must not hold the monitor. */
     default CompletableFuture<?> proposeWithoutDeadline(byte[] record, MountHost.Lane lane) {
         throw new UnsupportedOperationException("This host has no node");
     }

@@ -43,14 +43,15 @@ public abstract class RecipeThreads implements Platform {
 
     public abstract Engine engine();
 
-    private RecipeClient client() {
-        return engine().client();
+    private RecipeProcess process() {
+        return engine().process();
     }
 
     /** Gives the client the names of its application. */
-    protected final void identify(RecipeClient client) {
-        client.setApplication(new Application(options.application(), options.formerApplication(), options.namespace()));
-        client.setOrigin(new Origin(!options.usesDefaultApplication()));
+    protected final void identify(RecipeProcess process) {
+        process.setApplication(
+                new Application(options.application(), options.formerApplication(), options.namespace()));
+        process.setOrigin(new Origin(!options.usesDefaultApplication()));
     }
 
     @Override
@@ -131,7 +132,7 @@ public abstract class RecipeThreads implements Platform {
 
     protected void runLocked(Runnable action) {
         try {
-            synchronized (client()) {
+            synchronized (process()) {
                 action.run();
             }
         } catch (Throwable e) {
@@ -142,7 +143,7 @@ public abstract class RecipeThreads implements Platform {
     /** The client's state is unknown now, so its holds must not stay valid. */
     private void stopAfter(Throwable failure) {
         fail(failure);
-        client().close("the recipes of this process failed with " + failure);
+        process().close("the recipes of this process failed with " + failure);
     }
 
     private void runTimer() {
@@ -151,7 +152,7 @@ public abstract class RecipeThreads implements Platform {
             woken = false;
             long wait = 0;
             try {
-                wait = client().poll();
+                wait = process().poll();
                 wait = Math.min(wait, callbacks.growIfStalled(System.nanoTime()));
             } catch (Throwable e) {
                 stopAfter(e);
@@ -175,10 +176,10 @@ public abstract class RecipeThreads implements Platform {
 
     /** Ends the holds, and frees them in the cluster once their tasks have stopped. */
     protected void endSession(String because) {
-        client().close(because);
+        process().close(because);
         boolean tasksStopped = Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, this::awaitManagedTasks);
         if (tasksStopped) {
-            client().endSession();
+            process().endSession();
         } else {
             LOG.warn(
                     "An election task, job or work item did not stop within a second of close(). The session is left to expire");
@@ -187,11 +188,11 @@ public abstract class RecipeThreads implements Platform {
 
     private boolean awaitManagedTasks(long nanos) throws InterruptedException {
         long until = System.nanoTime() + nanos;
-        synchronized (client()) {
-            while (client().hasManagedTasks() && until - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(client(), until - System.nanoTime());
+        synchronized (process()) {
+            while (process().hasManagedTasks() && until - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(process(), until - System.nanoTime());
             }
-            return !client().hasManagedTasks();
+            return !process().hasManagedTasks();
         }
     }
 

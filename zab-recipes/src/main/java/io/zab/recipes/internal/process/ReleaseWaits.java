@@ -10,23 +10,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The committed forced releases whose callers wait for a hold or a run to end. The caller holds the client's monitor. */
+/** The committed forced releases whose callers wait for a hold or a run to end. */
 public final class ReleaseWaits implements StateListener {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final String released;
     private final Set<Pending> pending = new LinkedHashSet<>();
 
     /** @param released "hold" or "run" */
-    public ReleaseWaits(RecipeClient client, String released) {
-        this.client = client;
+    public ReleaseWaits(RecipeProcess process, String released) {
+        this.process = process;
         this.released = released;
-        client.observe(this);
+        process.observe(this);
     }
 
     /** @param expiry gives the nanoseconds that the release can take, and 0 once it is over */
     public void await(String label, Query expiry, RecipeHost.Completion completion) {
+        process.assertLocked();
         Pending wait = new Pending(label, expiry, completion);
         pending.add(wait);
         wait.poll();
@@ -42,7 +43,7 @@ public final class ReleaseWaits implements StateListener {
         private final Query expiry;
         private final RecipeHost.Completion completion;
         private final long timeoutAt =
-                client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout());
+                process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout());
         private long expiryNanos;
 
         Pending(String label, Query expiry, RecipeHost.Completion completion) {
@@ -52,12 +53,12 @@ public final class ReleaseWaits implements StateListener {
         }
 
         void poll() {
-            client.views().fetch(expiry, (result, failure) -> {
+            process.views().fetch(expiry, (result, failure) -> {
                 long nanos = result instanceof Answer answer && answer.refusal() == null ? answer.amount() : -1;
                 expiryNanos = Math.max(expiryNanos, nanos);
                 boolean ended = nanos == 0;
-                if (!ended && !client.isClosed() && client.scheduler().now() < timeoutAt + expiryNanos) {
-                    client.scheduler().after(POLL_NANOS, this::poll);
+                if (!ended && !process.isClosed() && process.scheduler().now() < timeoutAt + expiryNanos) {
+                    process.scheduler().after(POLL_NANOS, this::poll);
                 } else if (pending.remove(this)) {
                     completion.complete(ended ? true : null, ended ? null : notEnded());
                 }
@@ -66,7 +67,7 @@ public final class ReleaseWaits implements StateListener {
 
         private OutcomeUnknownException notEnded() {
             return new OutcomeUnknownException("The forced release of " + label + " is committed, but this node "
-                    + (client.isClosed() ? "closed" : "timed out") + " before the " + released
+                    + (process.isClosed() ? "closed" : "timed out") + " before the " + released
                     + " had ended. Repeat the call with the same token to wait for that");
         }
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The deadlines of one process, on its own monotonic clock. */
 public final class Scheduler {
-    /** One poll holds the client's monitor for about this long at most. */
+    /** One poll holds the monitor for about this long at most. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /** The monitor is not fair, so without a pause the polling thread would take it again before the others. */
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);

@@ -1,19 +1,19 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.FailureText;
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.state.Instances;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds what this process reports to {@link Instances}. It reads no state. All methods run under the client's monitor. */
+/** Builds what this process reports to {@link Instances}. It reads no state. All methods run under the monitor. */
 public final class SelfDescription {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final List<InstanceCommand.Rejection> rejections = new ArrayList<>();
 
-    SelfDescription(RecipeClient client) {
-        this.client = client;
+    SelfDescription(RecipeProcess process) {
+        this.process = process;
     }
 
     /** Notes that a setting keeps its last good value. Only the latest keys are reported. */
@@ -26,9 +26,9 @@ public final class SelfDescription {
     }
 
     public InstanceCommand.Describe describe(String host, String version) {
-        Application application = client.application();
+        Application application = process.application();
         return new InstanceCommand.Describe(
-                client.settings().processId(),
+                process.settings().processId(),
                 application.name(),
                 application.namespace(),
                 host,

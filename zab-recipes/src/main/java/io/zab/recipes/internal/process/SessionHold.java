@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Hold} that is valid as long as its session's lease, unless it ends earlier. */
 public final class SessionHold implements Hold {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Lease lease;
     private final ClaimId claim;
     private final long item;
@@ -18,23 +18,28 @@ public final class SessionHold implements Hold {
     private volatile boolean ended;
     private volatile long validUntil = Long.MAX_VALUE;
 
-    // Guarded by the client's monitor.
+    // Guarded by the monitor.
     private @Nullable SharedResult<Void> released;
     private @Nullable Runnable onLoss;
 
     /**
      * @param item the id of the work item; 0 for any other hold
-     * @param releaser frees the resource; called once, under the client's monitor
+     * @param releaser frees the resource; called once, under the monitor
      */
     public SessionHold(
-            RecipeClient client, Lease lease, ClaimId claim, long item, long token, Consumer<Outbox.Waiter> releaser) {
-        this.client = client;
+            RecipeProcess process,
+            Lease lease,
+            ClaimId claim,
+            long item,
+            long token,
+            Consumer<Outbox.Waiter> releaser) {
+        this.process = process;
         this.lease = lease;
         this.claim = claim;
         this.item = item;
         this.token = token;
         this.releaser = releaser;
-        this.lost = new SharedResult<>(client);
+        this.lost = new SharedResult<>(process);
     }
 
     @Override
@@ -44,7 +49,7 @@ public final class SessionHold implements Hold {
 
     @Override
     public boolean isValid() {
-        return !ended && lease.isValid() && client.scheduler().now() < validUntil;
+        return !ended && lease.isValid() && process.scheduler().now() < validUntil;
     }
 
     @Override
@@ -54,19 +59,19 @@ public final class SessionHold implements Hold {
 
     @Override
     public CompletableFuture<Void> release() {
-        return client.callLocked(() -> releaseOnce().subscribe());
+        return process.callLocked(() -> releaseOnce().subscribe());
     }
 
     @Override
     public void close() {
-        client.runLocked(this::releaseOnce);
+        process.runLocked(this::releaseOnce);
     }
 
     private SharedResult<Void> releaseOnce() {
         if (released != null) {
             return released;
         }
-        SharedResult<Void> done = new SharedResult<>(client);
+        SharedResult<Void> done = new SharedResult<>(process);
         released = done;
         if (isValid()) {
             ended = true;
@@ -86,10 +91,9 @@ public final class SessionHold implements Hold {
         return done;
     }
 
-    // ---- The caller holds the client's monitor
-
     /** Invalidates the hold and reports its loss, unless it has ended already. */
     public void lose() {
+        process.assertLocked();
         if (!ended) {
             ended = true;
             if (onLoss != null) {
@@ -116,8 +120,8 @@ public final class SessionHold implements Hold {
 
     // ---- Any thread
 
-    public boolean belongsTo(RecipeClient other) {
-        return client.equals(other);
+    public boolean belongsTo(RecipeProcess other) {
+        return process.equals(other);
     }
 
     public ClaimId claim() {

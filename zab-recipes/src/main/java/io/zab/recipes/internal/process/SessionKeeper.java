@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.state.Sessions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,22 +42,22 @@ public final class SessionKeeper {
         }
     }
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private @Nullable Attempt current;
     private long attempts;
     private long stoppedSession;
     private @Nullable Throwable lastFailure;
 
-    SessionKeeper(RecipeClient client) {
-        this.client = client;
+    SessionKeeper(RecipeProcess process) {
+        this.process = process;
     }
 
     /** Opens a session, unless there is one. */
     public void demand() {
-        if (current == null && !client.isClosed()) {
+        if (current == null && !process.isClosed()) {
             Attempt attempt = new Attempt(
-                    client.settings().processId() + ++attempts,
-                    client.scheduler().now());
+                    process.settings().processId() + ++attempts,
+                    process.scheduler().now());
             current = attempt;
             proposeOpen(attempt);
         }
@@ -66,7 +66,7 @@ public final class SessionKeeper {
     /** Returns the lease if the session is valid and not suspected; else null. */
     public @Nullable Lease usableLease() {
         Lease lease = current == null ? null : current.lease;
-        Session session = lease == null ? null : client.views().session(lease.session());
+        Session session = lease == null ? null : process.views().session(lease.session());
         return lease != null && session != null && !session.isSuspected() && lease.isValid() ? lease : null;
     }
 
@@ -77,9 +77,9 @@ public final class SessionKeeper {
 
     /** Explains why there is no usable session. */
     String describeMissing() {
-        String notReady = client.host().notReadyReason();
+        String notReady = process.host().notReadyReason();
         if (notReady != null) {
-            return "the " + client.host().kind().noun + " is not ready: " + notReady;
+            return "the " + process.host().kind().noun + " is not ready: " + notReady;
         }
         return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
     }
@@ -89,16 +89,16 @@ public final class SessionKeeper {
     }
 
     private long leaseNanos() {
-        return client.settings().lease().toNanos();
+        return process.settings().lease().toNanos();
     }
 
     private void proposeOpen(Attempt attempt) {
-        RecipeHost.Settings settings = client.settings();
+        RecipeHost.Settings settings = process.settings();
         byte[] open = Records.encode(new SessionCommand.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
-        client.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
+        process.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
             if (isCurrent(attempt) && attempt.id == 0) {
                 lastFailure = failure;
-                client.scheduler().after(Outbox.RETRY_NANOS, () -> {
+                process.scheduler().after(Outbox.RETRY_NANOS, () -> {
                     if (isCurrent(attempt) && attempt.id == 0) {
                         proposeOpen(attempt);
                     }
@@ -113,13 +113,13 @@ public final class SessionKeeper {
         if (attempt == null || (attempt.id == 0 && !findOpened(attempt))) {
             return;
         }
-        Session session = client.views().session(attempt.id);
+        Session session = process.views().session(attempt.id);
         if (attempt.lease != null && !attempt.lease.isValid()) {
             lapse(
                     attempt,
-                    "it could not be renewed for " + client.settings().lease().toMillis()
-                            + " ms, because " + client.host().kind().lapseCauses);
-        } else if (client.host().isSuspended()) {
+                    "it could not be renewed for " + process.settings().lease().toMillis() + " ms, because "
+                            + process.host().kind().lapseCauses);
+        } else if (process.host().isSuspended()) {
             // A wrong state could grant what another node holds.
             lapse(attempt, "the node is out of service until its state is repaired");
         } else if (session == null) {
@@ -130,12 +130,12 @@ public final class SessionKeeper {
         } else if (!session.isSuspected() && attempt.refuted != 0) {
             attempt.refuted = 0;
             renew(attempt);
-            client.claims().flush();
+            process.claims().flush();
         }
     }
 
     private boolean findOpened(Attempt attempt) {
-        List<Session> own = client.views().ownSessions().stream()
+        List<Session> own = process.views().ownSessions().stream()
                 .filter(session -> session.nonce() == attempt.nonce)
                 .toList();
         if (own.isEmpty()) {
@@ -144,7 +144,7 @@ public final class SessionKeeper {
         attempt.id = own.get(0).id();
         // No suspicion can precede the open command, so proposing it counts as a renewal. If half of that lease has
         // already passed, renew at once instead.
-        if (client.scheduler().now() - attempt.proposedAt < leaseNanos() / 2) {
+        if (process.scheduler().now() - attempt.proposedAt < leaseNanos() / 2) {
             extend(attempt, attempt.proposedAt);
         } else {
             renew(attempt);
@@ -155,18 +155,18 @@ public final class SessionKeeper {
 
     private void refute(Attempt attempt, long suspicion) {
         byte[] refute = Records.encode(new SessionCommand.Refute(attempt.id, suspicion));
-        client.host().propose(refute, MountHost.Lane.URGENT, client.settings().lease(), (result, failure) -> {
+        process.host().propose(refute, MountHost.Lane.URGENT, process.settings().lease(), (result, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
                 if (attempt.unlimited) {
-                    client.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, this::refresh);
+                    process.scheduler().after(leaseNanos() / RENEWALS_PER_LEASE, this::refresh);
                 }
             }
         });
     }
 
     private void scheduleRenewal(Attempt attempt) {
-        client.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
+        process.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
             refresh();
             if (isCurrent(attempt) && !attempt.unlimited) {
                 renew(attempt);
@@ -176,13 +176,13 @@ public final class SessionKeeper {
     }
 
     private void renew(Attempt attempt) {
-        long began = client.scheduler().now();
-        client.host().readBarrier(MountHost.Lane.CONTROL, client.settings().lease(), (reached, failure) -> {
+        long began = process.scheduler().now();
+        process.host().readBarrier(MountHost.Lane.CONTROL, process.settings().lease(), (reached, failure) -> {
             if (!isCurrent(attempt)) {
                 return;
             }
             lastFailure = failure;
-            Session session = client.views().session(attempt.id);
+            Session session = process.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
                 extend(attempt, began);
             }
@@ -191,21 +191,21 @@ public final class SessionKeeper {
 
     private void extend(Attempt attempt, long renewalBegan) {
         // A standalone node applies the end of its session before any later grant, so its lease needs no time limit.
-        attempt.unlimited = client.host().isStandalone();
+        attempt.unlimited = process.host().isStandalone();
         long until = renewalBegan + (attempt.unlimited ? RecipeHost.NEVER.toNanos() : leaseNanos());
         if (attempt.lease != null) {
             attempt.lease.extendTo(until);
-        } else if (client.scheduler().now() < until) {
-            Lease lease = new Lease(attempt.id, client.scheduler(), until);
+        } else if (process.scheduler().now() < until) {
+            Lease lease = new Lease(attempt.id, process.scheduler(), until);
             attempt.lease = lease;
             lastFailure = null;
             watchExpiry(attempt, lease);
-            client.onSession();
+            process.onSession();
         }
     }
 
     private void watchExpiry(Attempt attempt, Lease lease) {
-        client.scheduler().at(lease.validUntil(), () -> {
+        process.scheduler().at(lease.validUntil(), () -> {
             refresh();
             if (isCurrent(attempt)) {
                 watchExpiry(attempt, lease);
@@ -220,13 +220,13 @@ public final class SessionKeeper {
         demand();
         if (attempt.lease != null) {
             attempt.lease.end();
-            String self = client.host().kind().name(client.settings().self());
+            String self = process.host().kind().name(process.settings().self());
             String text = Character.toUpperCase(self.charAt(0)) + self.substring(1) + " lost its session: " + why
                     + ". Its holds are lost and its waits have ended. It opens a new session, so try again";
             LOG.warn(text);
             SessionLostException lost = new SessionLostException(text);
-            client.claims().failAll(lost);
-            client.outbox().failWaiters(lost);
+            process.claims().failAll(lost);
+            process.outbox().failWaiters(lost);
         }
     }
 
@@ -251,8 +251,8 @@ public final class SessionKeeper {
         if (stoppedSession != 0) {
             byte[] close = Records.encode(new SessionCommand.Close(stoppedSession));
             // If this proposal fails, the session expires later by itself.
-            client.host()
-                    .propose(close, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {});
+            process.host()
+                    .propose(close, MountHost.Lane.CONTROL, process.settings().lease(), (result, failure) -> {});
             stoppedSession = 0;
         }
     }

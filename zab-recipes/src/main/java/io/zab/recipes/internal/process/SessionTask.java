@@ -9,19 +9,20 @@ public final class SessionTask extends Claim {
     private final LongPredicate task;
     private final Consumer<Throwable> onFailure;
 
-    private SessionTask(RecipeClient client, LongPredicate task, Consumer<Throwable> onFailure) {
-        super(client);
+    private SessionTask(RecipeProcess process, LongPredicate task, Consumer<Throwable> onFailure) {
+        super(process);
         this.task = task;
         this.onFailure = onFailure;
     }
 
     /**
-     * Runs the task with the session's id, or reports why there is no session. The caller holds the monitor.
+     * Runs the task with the session's id, or reports why there is no session.
      *
      * @param task returns false if the node has no room, and is then called again later
      */
-    public static void run(RecipeClient client, LongPredicate task, Consumer<Throwable> onFailure) {
-        client.claims().add(new SessionTask(client, task, onFailure));
+    public static void run(RecipeProcess process, LongPredicate task, Consumer<Throwable> onFailure) {
+        process.assertLocked();
+        process.claims().add(new SessionTask(process, task, onFailure));
     }
 
     boolean runIn(long session) {

@@ -44,21 +44,21 @@ public final class SharedResult<T extends @Nullable Object> {
         }
     }
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final List<Subscriber> subscribers = new ArrayList<>(0);
     private int pruneAt = STRONG_MAX;
     private boolean decided;
     private @Nullable T value;
     private @Nullable Throwable failure;
 
-    public SharedResult(RecipeClient client) {
-        this.client = client;
+    public SharedResult(RecipeProcess process) {
+        this.process = process;
     }
 
     /** Returns a new future of the result. The caller need not hold the monitor. */
     public CompletableFuture<T> subscribe() {
-        ZabFuture<T> future = new ZabFuture<>(client.host().stageExecutor());
-        client.runLocked(() -> {
+        ZabFuture<T> future = new ZabFuture<>(process.host().stageExecutor());
+        process.runLocked(() -> {
             if (decided) {
                 deliverTo(future);
                 return;

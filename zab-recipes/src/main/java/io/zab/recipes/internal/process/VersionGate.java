@@ -12,29 +12,29 @@ import java.util.concurrent.TimeUnit;
 /**
  * Holds operations back until a version of the mount is active, and asks for its activation meanwhile. The node itself
  * would hold all later records back behind such a record, including those that keep the session alive. All methods but
- * {@link #isOpen} run under the client's monitor.
+ * {@link #isOpen} run under the monitor.
  */
 public final class VersionGate {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private record Waiting(Outbox.Waiter waiter, long untilNanos, boolean failsIfHeld) {}
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final int version;
     private final String release;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private volatile boolean polling;
 
     /** @param release the first release of zab that has the version */
-    VersionGate(RecipeClient client, int version, String release) {
+    VersionGate(RecipeProcess process, int version, String release) {
         this.version = version;
         this.release = release;
-        this.client = client;
+        this.process = process;
     }
 
     /** Returns whether a record of this version may be proposed at once. Any thread. */
     public boolean isOpen() {
-        return client.host().activeVersion() >= version && !polling;
+        return process.host().activeVersion() >= version && !polling;
     }
 
     /**
@@ -51,17 +51,17 @@ public final class VersionGate {
     }
 
     private void enter(Outbox.Waiter waiter, boolean failsIfHeld) {
-        if (client.isClosed()) {
-            waiter.done(client.closedException());
+        if (process.isClosed()) {
+            waiter.done(process.closedException());
         } else if (isOpen()) {
             waiter.done(null);
         } else if (waiting.size() >= Limits.CLAIMS_PER_SESSION) {
             waiter.done(new OverloadedException("Not applied: " + waiting.size() + " operations already wait, because "
-                    + client.host().describeInactiveVersion()));
+                    + process.host().describeInactiveVersion()));
         } else {
             waiting.add(new Waiting(
                     waiter,
-                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout()),
+                    process.scheduler().now() + Checks.nanos(process.settings().proposeTimeout()),
                     failsIfHeld));
             if (!polling) {
                 polling = true;
@@ -71,8 +71,8 @@ public final class VersionGate {
     }
 
     private void poll() {
-        boolean active = client.host().activeVersion() >= version;
-        long now = client.scheduler().now();
+        boolean active = process.host().activeVersion() >= version;
+        long now = process.scheduler().now();
         while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
             waiting.removeFirst()
                     .waiter()
@@ -80,9 +80,9 @@ public final class VersionGate {
                             active
                                     ? null
                                     : new DeadlinePassedException(
-                                            explain(client.host().describeInactiveVersion())));
+                                            explain(process.host().describeInactiveVersion())));
         }
-        String hold = client.host().heldUpgrade();
+        String hold = process.host().heldUpgrade();
         if (hold != null) {
             List<Waiting> calls = waiting.stream().filter(Waiting::failsIfHeld).toList();
             waiting.removeIf(Waiting::failsIfHeld);
@@ -90,14 +90,14 @@ public final class VersionGate {
         }
         polling = !waiting.isEmpty();
         if (polling) {
-            client.host().requestVersion();
-            client.scheduler().after(POLL_NANOS, this::poll);
+            process.host().requestVersion();
+            process.scheduler().after(POLL_NANOS, this::poll);
         }
     }
 
     private String explain(String obstacle) {
         // A node that is not ready may not know the active version, so the release is not the cause.
-        String feature = client.host().notReadyReason() == null
+        String feature = process.host().notReadyReason() == null
                 ? "this feature of zab " + release + " is unavailable, because "
                 : "";
         return "Not applied: " + feature + obstacle;

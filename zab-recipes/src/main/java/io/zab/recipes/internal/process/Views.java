@@ -1,29 +1,27 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.process.job.VoterClock;
-import io.zab.recipes.internal.process.queue.QueueReads;
-import java.util.Set;
-import io.zab.recipes.internal.process.config.KeyReads;
-import io.zab.recipes.Overview;
-import io.zab.recipes.internal.format.Namespace;
-import java.util.Collection;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.MountHost;
+import io.zab.recipes.Overview;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.work.WorkState;
+import io.zab.recipes.internal.process.config.KeyReads;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How the recipes' handles read the replicated state. A node computes the views from its own state, and a client gets
- * them from its server. Unless a method says otherwise, the caller holds the process's monitor.
+ * them from its server. Unless a method says otherwise, the caller holds the monitor.
  */
 public interface Views {
     // ---- What belongs to this process. It is current when a read barrier or a command completes
@@ -34,7 +32,8 @@ public interface Views {
     /** Returns the sessions of this node or client, oldest first. */
     List<Session> ownSessions();
 
-    @Nullable Session session(long id);
+    @Nullable
+    Session session(long id);
 
     boolean isAnnounced(long session, boolean withOrigin);
 
@@ -78,32 +77,36 @@ public interface Views {
 
     Answer followed(Query.Named query);
 
-/** Returns the locks and elections that the last record changed. A client's subscriptions report that instead. */
-default Collection<String> changedLocks() { return List.of(); }
+    /** Returns the locks and elections that the last record changed. A client's subscriptions report that instead. */
+    default Collection<String> changedLocks() {
+        return List.of();
+    }
 
-/** Returns the latch that the last record opened, or null. A client's subscriptions report that instead. */
-default @Nullable String openedLatch() { return null; }
+    /** Returns the latch that the last record opened, or null. A client's subscriptions report that instead. */
+    default @Nullable String openedLatch() {
+        return null;
+    }
 
-/** Returns whether {@link #followed} is current right after a restore. A client's new server sends the answers later. */
-boolean restoresAnswers();
+    /** Returns whether {@link #followed} is current right after a restore. A client's new server sends the answers later. */
+    boolean restoresAnswers();
 
-/** Returns whether the state already applies the feature's rules. */
-boolean has(Feature feature);
+    /** Returns whether the state already applies the feature's rules. */
+    boolean has(Feature feature);
 
-/** Returns the overview of the listed names, or of all if that is null. Any thread. */
-Overview overview(Namespace namespace, @Nullable Set<String> listed);
+    /** Returns the overview of the listed names, or of all if that is null. Any thread. */
+    Overview overview(Namespace namespace, @Nullable Set<String> listed);
 
-// ---- The recipes that a node and a client read in different ways
+    // ---- The recipes that a node and a client read in different ways
 
-/** Any thread. */
-QueueReads queues();
+    /** Any thread. */
+    QueueReads queues();
 
-/** Any thread. */
-KeyReads keys();
+    /** Any thread. */
+    KeyReads keys();
 
-/** Creates the clock of the jobs. */
-VoterClock newClock(Runnable onChange);
+    /** Creates the clock of the jobs. */
+    VoterClock newClock(Runnable onChange);
 
-/** Reports a name that the application uses in a namespace, so that a node can warn of its use without one. Any thread. */
-default void onNameUsed(Namespace namespace, String local) {}
+    /** Reports a name that the application uses in a namespace, so that a node can warn of its use without one. Any thread. */
+    default void onNameUsed(Namespace namespace, String local) {}
 }

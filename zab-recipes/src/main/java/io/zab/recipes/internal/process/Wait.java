@@ -36,14 +36,14 @@ public abstract class Wait<T> extends Claim {
     private volatile boolean ended;
 
     /** @param waitNanos zero or less for a single attempt, or {@link #FOREVER} */
-    protected Wait(RecipeClient client, String name, long waitNanos) {
-        this(client, name, waitNanos, false);
+    protected Wait(RecipeProcess process, String name, long waitNanos) {
+        this(process, name, waitNanos, false);
     }
 
     /** @param prompt whether a single attempt gives up after {@link #FIRST_ANSWER_NANOS} too */
-    protected Wait(RecipeClient client, String name, long waitNanos, boolean prompt) {
-        super(client);
-        this.future = ZabFuture.withdrawable(client.host().stageExecutor());
+    protected Wait(RecipeProcess process, String name, long waitNanos, boolean prompt) {
+        super(process);
+        this.future = ZabFuture.withdrawable(process.host().stageExecutor());
         this.waitNanos = waitNanos;
         this.prompt = prompt;
         this.name = name;
@@ -51,17 +51,17 @@ public abstract class Wait<T> extends Claim {
 
     /** Submits the claim. The caller need not hold the monitor. */
     public final CompletableFuture<T> start() {
-        client.settings(); // Throws if the node has not been started.
-        OverloadedException overloaded = client.countOperation();
+        process.settings(); // Throws if the node has not been started.
+        OverloadedException overloaded = process.countOperation();
         if (overloaded != null) {
             return ZabFuture.failed(overloaded);
         }
         future.onExpiredWait(this::onExpiredGet);
         future.onCompletion(() -> {
-            client.uncountOperation();
+            process.uncountOperation();
             ended = true;
             if (getHasExpired) {
-                client.runLocked(() -> client.expiredWaits().remove(this));
+                process.runLocked(() -> process.expiredWaits().remove(this));
             }
             if (!decided) {
                 abandon();
@@ -69,9 +69,9 @@ public abstract class Wait<T> extends Claim {
             // If the caller has ended the wait, a grant is given back before the caller's next request.
             future.runCompletion();
         });
-        client.runLocked(() -> {
-            startedAt = client.scheduler().now();
-            client.expiredWaits().onRequest(name);
+        process.runLocked(() -> {
+            startedAt = process.scheduler().now();
+            process.expiredWaits().onRequest(name);
             submit();
         });
         return future;
@@ -79,7 +79,7 @@ public abstract class Wait<T> extends Claim {
 
     /** Undoes {@link #decide}, and waits for the rest of the original time. The caller need not hold the monitor. */
     protected final void continueWaiting() {
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             submit();
             if (future.isDone()) {
                 abandon();
@@ -90,18 +90,18 @@ public abstract class Wait<T> extends Claim {
     private void submit() {
         decided = false;
         overdue = false;
-        client.claims().add(this);
+        process.claims().add(this);
         if (!decided && waitNanos != FOREVER && waitNanos > 0) {
-            alarm = client.scheduler().at(startedAt + waitNanos, this::onAlarm);
+            alarm = process.scheduler().at(startedAt + waitNanos, this::onAlarm);
         } else if (!decided && waitNanos <= 0 && prompt) {
-            alarm = client.scheduler().at(startedAt + FIRST_ANSWER_NANOS, this::onTimeout);
+            alarm = process.scheduler().at(startedAt + FIRST_ANSWER_NANOS, this::onTimeout);
         }
     }
 
     private void abandon() {
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             if (decide()) {
-                client.claims().withdraw(this, Outbox.Waiter.NONE);
+                process.claims().withdraw(this, Outbox.Waiter.NONE);
             }
         });
     }
@@ -116,12 +116,12 @@ public abstract class Wait<T> extends Claim {
             onTimeout();
         } else {
             overdue = true;
-            alarm = client.scheduler().at(startedAt + FIRST_ANSWER_NANOS, this::onAlarm);
+            alarm = process.scheduler().at(startedAt + FIRST_ANSWER_NANOS, this::onAlarm);
         }
     }
 
     private boolean isAnswered() {
-        return applied && !client.claims().mayHaveOvertakenRelease(this);
+        return applied && !process.claims().mayHaveOvertakenRelease(this);
     }
 
     @Override
@@ -142,7 +142,7 @@ public abstract class Wait<T> extends Claim {
     protected abstract T timedOut();
 
     protected void onTimeout() {
-        client.claims().withdraw(this, Outbox.Waiter.NONE);
+        process.claims().withdraw(this, Outbox.Waiter.NONE);
         onUnavailable();
     }
 
@@ -179,8 +179,8 @@ public abstract class Wait<T> extends Claim {
         if (waitNanos == FOREVER || waitNanos <= 0) {
             return then;
         }
-        long left = waitNanos - (client.scheduler().now() - startedAt);
-        alarm = client.scheduler().after(Math.max(left, FIRST_ANSWER_NANOS), () -> {
+        long left = waitNanos - (process.scheduler().now() - startedAt);
+        alarm = process.scheduler().after(Math.max(left, FIRST_ANSWER_NANOS), () -> {
             alarm = null;
             giveBack.run();
             future.decide(() -> future.complete(timedOut()));
@@ -197,7 +197,7 @@ public abstract class Wait<T> extends Claim {
     /** Has the caller receive a grant. The action must give the grant back if the future is complete already. */
     protected final void deliverGrant(Runnable completion) {
         if (!future.decideIfWanted(completion)) {
-            client.expiredWaits().onUncollectedGrant(this);
+            process.expiredWaits().onUncollectedGrant(this);
         }
     }
 
@@ -207,13 +207,13 @@ public abstract class Wait<T> extends Claim {
     }
 
     private void onExpiredGet() {
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             boolean first = !getHasExpired;
             getHasExpired = true;
             if (first && !ended) {
-                client.expiredWaits().add(this);
+                process.expiredWaits().add(this);
             } else {
-                client.expiredWaits().remove(this);
+                process.expiredWaits().remove(this);
             }
         });
     }
@@ -229,7 +229,7 @@ public abstract class Wait<T> extends Claim {
 
     final void withdrawIfAbandoned() {
         if (!decided && future.isAbandoned()) {
-            client.claims().withdraw(this, Outbox.Waiter.NONE);
+            process.claims().withdraw(this, Outbox.Waiter.NONE);
             fail(abandoned());
         }
     }
@@ -242,9 +242,9 @@ public abstract class Wait<T> extends Claim {
 
     /** Returns the exception for a grant whose session was lost before the caller received the grant. */
     protected final RuntimeException lostBeforeDelivery() {
-        synchronized (client) {
-            return client.isClosed()
-                    ? client.closedException()
+        synchronized (process) {
+            return process.isClosed()
+                    ? process.closedException()
                     : new SessionLostException("The session was lost before the grant could be delivered. Try again");
         }
     }

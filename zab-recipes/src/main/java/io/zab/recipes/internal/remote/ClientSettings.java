@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * The settings of a client.
  *
- * @param token called for each connection under the client's monitor, and every few seconds without it
+ * @param token called for each connection under the monitor, and every few seconds without it
  * @param secret securely random, and new in each process. It proves the client's identity when it changes servers
  * @param processId another random number, which is not secret
  * @param description the host, a space and the release, for the list of instances; empty to stay out of that list
@@ -22,7 +22,6 @@ public record ClientSettings(
         String description) {
     /** It is longer than a node's, because a change of servers may follow an election. */
     public static final Duration DEFAULT_LEASE = Duration.ofSeconds(6);
-
 
     @Override
     public String toString() {

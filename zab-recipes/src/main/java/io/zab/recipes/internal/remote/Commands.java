@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
@@ -10,8 +9,8 @@ import io.zab.StorageLowException;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -48,7 +47,7 @@ final class Commands {
     void add(byte[] record, Duration deadline, RecipeHost.Completion completion) {
         Request command = new Request(record, completion);
         command.expireAfter(
-                host.client().scheduler(),
+                host.process().scheduler(),
                 deadline,
                 () -> unsent.remove(command)
                         ? host.deadlinePassed(deadline)
@@ -70,7 +69,7 @@ final class Commands {
     void pump() {
         // A closing client has no time to find a better server.
         while ((host.uplink.isAnswering()
-                        || (host.uplink.isAttached() && host.client().isClosed()))
+                        || (host.uplink.isAttached() && host.process().isClosed()))
                 && !unsent.isEmpty()
                 && lastNumber - acknowledged() < ClientCommand.WINDOW
                 && sentBytes < windowBytes) {

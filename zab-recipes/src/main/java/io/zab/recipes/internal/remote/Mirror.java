@@ -1,31 +1,29 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.Overview;
-import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.process.job.VoterClock;
-import io.zab.recipes.internal.process.queue.QueueReads;
-import java.util.Set;
-import io.zab.recipes.internal.process.config.KeyReads;
-import io.zab.recipes.internal.format.OwnerChange;
-import io.zab.recipes.internal.format.Session;
 import io.zab.MountHost;
+import io.zab.recipes.Overview;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.node.gateway.Publisher;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.Views;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.work.WorkState;
+import io.zab.recipes.internal.process.config.KeyReads;
+import io.zab.recipes.internal.process.job.VoterClock;
+import io.zab.recipes.internal.process.queue.QueueReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +33,7 @@ final class Mirror implements Views {
 
     private final RemoteHost host;
     private final RecentAnswers recent;
-private final QueueReads queues = new RemoteQueueReads(this);
+    private final QueueReads queues = new RemoteQueueReads(this);
     private final Map<ClaimId, View.OfClaim> claims = new LinkedHashMap<>();
     private final Map<ClaimId, Map<String, View.OwnedItem>> items = new LinkedHashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
@@ -89,7 +87,7 @@ private final QueueReads queues = new RemoteQueueReads(this);
     }
 
     private void publish() {
-        host.client().afterRecord();
+        host.process().afterRecord();
         changedClaims.clear();
         ownerChanges.clear();
     }
@@ -202,7 +200,7 @@ private final QueueReads queues = new RemoteQueueReads(this);
 
     @Override
     public void read(Query query, MountHost.Lane lane, Duration deadline, RecipeHost.Completion completion) {
-        host.client().runLocked(() -> host.reads.ask(query, true, deadline, completion));
+        host.process().runLocked(() -> host.reads.ask(query, true, deadline, completion));
     }
 
     @Override
@@ -230,15 +228,33 @@ private final QueueReads queues = new RemoteQueueReads(this);
         return host.reads.followed(query);
     }
 
-@Override public boolean restoresAnswers() { return false; }
+    @Override
+    public boolean restoresAnswers() {
+        return false;
+    }
 
-@Override public boolean has(Feature feature) { return host.activeVersion() >= feature.version(); }
+    @Override
+    public boolean has(Feature feature) {
+        return host.activeVersion() >= feature.version();
+    }
 
-@Override public Overview overview(Namespace namespace, @Nullable Set<String> listed) { return RemoteOverview.read(this, namespace, listed); }
+    @Override
+    public Overview overview(Namespace namespace, @Nullable Set<String> listed) {
+        return RemoteOverview.read(this, namespace, listed);
+    }
 
-@Override public QueueReads queues() { return queues; }
+    @Override
+    public QueueReads queues() {
+        return queues;
+    }
 
-@Override public KeyReads keys() { return new RemoteKeyReads(host.client()); }
+    @Override
+    public KeyReads keys() {
+        return new RemoteKeyReads(host.process());
+    }
 
-@Override public VoterClock newClock(Runnable onChange) { return new ServerClock(host.client(), onChange); }
+    @Override
+    public VoterClock newClock(Runnable onChange) {
+        return new ServerClock(host.process(), onChange);
+    }
 }

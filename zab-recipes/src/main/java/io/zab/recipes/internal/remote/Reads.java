@@ -75,11 +75,11 @@ final class Reads {
 
     private void add(Map<Long, Request> waiting, long number, Request request, Duration deadline) {
         if (host.isClosed()) {
-            host.failLater(request::complete, host.client().closedException());
+            host.failLater(request::complete, host.process().closedException());
             return;
         }
         waiting.put(number, request);
-        request.expireAfter(host.client().scheduler(), deadline, () -> {
+        request.expireAfter(host.process().scheduler(), deadline, () -> {
             waiting.remove(number);
             return host.deadlinePassed(deadline);
         });

@@ -29,8 +29,8 @@ final class RecentAnswers {
     }
 
     Answer get(Query query, Duration ageMax) {
-        Lookup lookup = host.client().callLocked(() -> refresh(query, ageMax));
-        if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.client())) {
+        Lookup lookup = host.process().callLocked(() -> refresh(query, ageMax));
+        if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.process())) {
             host.platform.await(lookup.answered(), lookup.waitNanos());
         }
         return lookup.known().answer;
@@ -41,7 +41,7 @@ final class RecentAnswers {
         if (leastRecentFirst.size() > QUERIES_MAX) {
             leastRecentFirst.remove(leastRecentFirst.keySet().iterator().next());
         }
-        long now = host.client().scheduler().now();
+        long now = host.process().scheduler().now();
         if (known.answered.getCount() == 0 && known.askedAt + ageMax.toNanos() <= now) {
             known.askedAt = now;
             known.answered = new CountDownLatch(1);

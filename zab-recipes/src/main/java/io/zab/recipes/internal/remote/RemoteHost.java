@@ -1,11 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.process.ProcessKind;
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.Frames;
-import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NotAppliedException;
@@ -18,17 +12,19 @@ import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.InstanceCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.Platform;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.ProcessKind;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.process.Views;
-import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.Instances;
-import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +50,8 @@ public final class RemoteHost implements RecipeHost {
     final Reads reads = new Reads(this);
     final Uplink uplink;
 
-    private final RecipeClient client;
-private final Engine engine;
+    private final RecipeProcess process;
+    private final Engine engine;
     private final Semaphore capacity = new Semaphore(WEIGHT_MAX, true);
     private final AtomicInteger rejections = new AtomicInteger();
     private volatile int payloadBytesMax = RECORD_BYTES_MAX;
@@ -69,53 +65,54 @@ private final Engine engine;
         this.platform = platform;
         this.settings = settings;
         this.uplink = new Uplink(this, dialer);
-        this.client = new RecipeClient(this, mirror);
-this.engine = new Engine(client);
+        this.process = new RecipeProcess(this, mirror);
+        this.engine = new Engine(process);
     }
 
     public Engine engine() {
         return engine;
     }
 
-    RecipeClient client() {
-        return client;
+    RecipeProcess process() {
+        return process;
     }
 
     /** Begins to connect. Requests wait for the connection, up to their deadlines. */
     public void start() {
-        client().runLocked(() -> {
+        process().runLocked(() -> {
             useLabel(PeerId.of(PeerId.MAX));
             uplink.tick();
         });
     }
 
     private void useLabel(PeerId label) {
-        client().start(new Settings(
-                label,
-                settings.processId(),
-                settings.lease(),
-                false,
-                Timeouts.defaults(),
-                settings.proposeTimeout(),
-                () -> payloadBytesMax));
+        process()
+                .start(new Settings(
+                        label,
+                        settings.processId(),
+                        settings.lease(),
+                        false,
+                        Timeouts.defaults(),
+                        settings.proposeTimeout(),
+                        () -> payloadBytesMax));
     }
 
     public ClientHealth health() {
-        return client().callLocked(uplink::health);
+        return process().callLocked(uplink::health);
     }
 
     public boolean hasPendingCommands() {
-        return !client().callLocked(commands::isEmpty);
+        return !process().callLocked(commands::isEmpty);
     }
 
     /** Closes the links, and fails what is pending. */
     public void close() {
-        client().runLocked(() -> {
-            client().close("the client is closed");
+        process().runLocked(() -> {
+            process().close("the client is closed");
             closed = true;
             uplink.close();
-            commands.close(client().closedException());
-            reads.close(client().closedException());
+            commands.close(process().closedException());
+            reads.close(process().closedException());
         });
     }
 
@@ -143,11 +140,11 @@ this.engine = new Engine(client);
         List<Runnable> completions = commands.resume(attached, sameClient);
         boolean consistent = mirror.replace(attached.zxid(), views);
         if (!sameClient) {
-            client().session().abandon("the token lost a namespace, or the client was away too long");
+            process().session().abandon("the token lost a namespace, or the client was away too long");
         } else if (!consistent) {
-            client().session().abandon("its servers disagree about a grant");
+            process().session().abandon("its servers disagree about a grant");
         }
-        client().afterRestore();
+        process().afterRestore();
         completions.forEach(Runnable::run);
         if (mirror.ownSessions().isEmpty()) {
             described = null; // The cluster forgets it when a client without a session detaches.
@@ -158,7 +155,7 @@ this.engine = new Engine(client);
     void stopBecauseReplaced(String server) {
         String why = server + " belongs to another cluster than the one that this client has used. After a restore or a"
                 + " reinstall, counters and keys may have gone back. Check zab.servers, and restart this process";
-        client().close(why);
+        process().close(why);
         close();
         fail(new IllegalStateException(why));
     }
@@ -168,7 +165,7 @@ this.engine = new Engine(client);
         NotAppliedException refusal = new NotAppliedException("Not applied: " + problem);
         commands.refuse(refusal);
         reads.refuse(refusal);
-        client().claims().failAll(refusal);
+        process().claims().failAll(refusal);
     }
 
     /** Keeps this client's entry in the operators' list of instances current. */
@@ -176,8 +173,8 @@ this.engine = new Engine(client);
         String text = settings.description();
         int space = text.lastIndexOf(' ');
         InstanceCommand.Describe current =
-                client().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
-        if (!text.isEmpty() && !current.equals(described) && !client().isClosed()) {
+                process().description().describe(text.substring(0, Math.max(0, space)), text.substring(space + 1));
+        if (!text.isEmpty() && !current.equals(described) && !process().isClosed()) {
             described = current;
             commands.add(Records.encode(current), NEVER, (result, failure) -> {
                 if (failure != null && !(failure instanceof PayloadTooLargeException)) {
@@ -194,25 +191,27 @@ this.engine = new Engine(client);
 
     /** It needs no timer, which a closed client does not have. */
     void failLater(Completion completion, RuntimeException failure) {
-        platform.dispatchInternal(() -> client().runLocked(() -> completion.complete(null, failure)));
+        platform.dispatchInternal(() -> process().runLocked(() -> completion.complete(null, failure)));
     }
 
     // ---- Requests
 
     @Override
-    public ProcessKind kind() { return ProcessKind.CLIENT; }
+    public ProcessKind kind() {
+        return ProcessKind.CLIENT;
+    }
 
     /** Only a refutation uses the urgent lane. It is repeated until it is applied, and its completion is never called. */
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
         if (lane == MountHost.Lane.URGENT) {
-            client().runLocked(() -> commands.refute(record));
+            process().runLocked(() -> commands.refute(record));
         } else if (!submit(record, lane, deadline, completion)) {
             if (lane == MountHost.Lane.DIRECT_WAITING && rejections.incrementAndGet() % DEFERRED_REJECTION_EVERY != 0) {
                 throw overloaded();
             }
             OverloadedException overload = overloaded();
-            platform.deferRejection(() -> client().runLocked(() -> completion.complete(null, overload)));
+            platform.deferRejection(() -> process().runLocked(() -> completion.complete(null, overload)));
         }
     }
 
@@ -257,9 +256,9 @@ this.engine = new Engine(client);
             capacity.release(weight);
             completion.complete(result, failure);
         };
-        client().runLocked(() -> {
+        process().runLocked(() -> {
             if (closed) {
-                failLater(releasing, client().closedException());
+                failLater(releasing, process().closedException());
             } else {
                 commands.add(record, deadline, releasing);
             }
@@ -290,9 +289,9 @@ this.engine = new Engine(client);
             // A caller waits for it, and a server may hold a plain barrier back for a batch.
             Completion passed =
                     (answer, failure) -> completion.complete(failure == null ? new Zxid(mirror.zxid()) : null, failure);
-            client().runLocked(() -> reads.ask(new Query.UsedBytes(), true, deadline, passed));
+            process().runLocked(() -> reads.ask(new Query.UsedBytes(), true, deadline, passed));
         } else {
-            client().runLocked(() -> reads.barrier(deadline, completion));
+            process().runLocked(() -> reads.barrier(deadline, completion));
         }
     }
 

@@ -1,48 +1,51 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.process.queue.QueueReads;
-import io.zab.recipes.internal.process.Views;
-import io.zab.recipes.internal.format.Kind;
-import java.time.Duration;
-import io.zab.MountHost;
-import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import io.zab.recipes.internal.format.command.QueueCommand;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.process.VersionGate;
-import io.zab.recipes.internal.state.Table;
-import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
-import io.zab.recipes.internal.state.queue.QueueState;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
+import io.zab.recipes.internal.process.Views;
+import io.zab.recipes.internal.process.queue.QueueReads;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads queues from a client's recent answers. */
 record RemoteQueueReads(Views views) implements QueueReads {
-private static final Duration AGE_MAX = Duration.ofMillis(100);
+    private static final Duration AGE_MAX = Duration.ofMillis(100);
 
-@Override public @Nullable Bounds createdWith(String queue) {
-return views.recent(new Query.QueueBounds(queue), AGE_MAX).first(View.CreatedWith.class).map(View.CreatedWith::bounds).orElse(null);
-}
+    @Override
+    public @Nullable Bounds createdWith(String queue) {
+        return views.recent(new Query.QueueBounds(queue), AGE_MAX)
+                .first(View.CreatedWith.class)
+                .map(View.CreatedWith::bounds)
+                .orElse(null);
+    }
 
-@Override public boolean mayInherit() { return true; }
+    @Override
+    public boolean mayInherit() {
+        return true;
+    }
 
-@Override public Answer load(String queue) { return views.recent(new Query.QueueLoad(queue, Integer.MAX_VALUE), AGE_MAX); }
+    @Override
+    public Answer load(String queue) {
+        return views.recent(new Query.QueueLoad(queue, Integer.MAX_VALUE), AGE_MAX);
+    }
 
-/** Returns none, so a forecast counts a repeated offer as a new message. */
-@Override public Set<String> knownKeys(String queue) { return Set.of(); }
+    /** Returns none, so a forecast counts a repeated offer as a new message. */
+    @Override
+    public Set<String> knownKeys(String queue) {
+        return Set.of();
+    }
 
-@Override public @Nullable Refusal checkMemory(String queue, long bytes, View.QueueLoad load) {
-return bytes <= load.freeBytes() ? null : Refusal.limit(Kind.QUEUE.named(queue) + " needs " + bytes + " bytes, and the cluster's memory budget leaves it " + Math.max(0, load.freeBytes()) + ". Consume messages or delete keys, then try again");
-}
+    @Override
+    public @Nullable Refusal checkMemory(String queue, long bytes, View.QueueLoad load) {
+        return bytes <= load.freeBytes()
+                ? null
+                : Refusal.limit(Kind.QUEUE.named(queue) + " needs " + bytes
+                        + " bytes, and the cluster's memory budget leaves it " + Math.max(0, load.freeBytes())
+                        + ". Consume messages or delete keys, then try again");
+    }
 }

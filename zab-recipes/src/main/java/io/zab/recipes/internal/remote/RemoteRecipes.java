@@ -26,7 +26,7 @@ public final class RemoteRecipes extends RecipeThreads implements AutoCloseable 
     public RemoteRecipes(CoordinationOptions options, Link.Dialer dialer, ClientSettings settings) {
         super(options);
         host = new RemoteHost(this, dialer, settings);
-        identify(host.engine().client());
+        identify(host.engine().process());
     }
 
     public void start() {
@@ -53,7 +53,7 @@ public final class RemoteRecipes extends RecipeThreads implements AutoCloseable 
     public void fail(Throwable cause) {
         if (failure.compareAndSet(null, cause)) {
             post(() -> {
-                engine().client().close("the client has failed with " + cause);
+                engine().process().close("the client has failed with " + cause);
                 host.close();
             });
             LOG.error("The client has stopped, and its holds are lost. Restart the process", cause);

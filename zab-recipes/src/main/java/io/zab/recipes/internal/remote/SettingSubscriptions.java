@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.process.config.LiveSetting;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.process.Views;
@@ -10,7 +9,7 @@ import java.lang.ref.WeakReference;
 
 /**
  * Keeps a client subscribed to the keys of its settings. A setting cannot be closed, so its subscription ends after the
- * garbage collector has freed it. The caller holds the client's monitor.
+ * garbage collector has freed it. The caller holds the monitor.
  */
 public final class SettingSubscriptions {
     private final Views views;

@@ -1,12 +1,11 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.state.Sessions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +99,7 @@ final class Uplink {
     }
 
     ClientHealth health() {
-        boolean ready = host.client().scheduler().now() < readyUntil;
+        boolean ready = host.process().scheduler().now() < readyUntil;
         return new ClientHealth(
                 attached && chosen != null ? chosen.link.address() : null,
                 ready ? null : problem(),
@@ -131,7 +130,7 @@ final class Uplink {
         if (host.isClosed()) {
             return;
         }
-        host.client().scheduler().after(tickNanos, this::tick);
+        host.process().scheduler().after(tickNanos, this::tick);
         boolean wasSilent = isSilent();
         ticks++;
         if (chosen != null && isSilent() && !wasSilent) {
@@ -169,7 +168,7 @@ final class Uplink {
         readingToken = true;
         host.dispatchInternal(() -> {
             String current = host.settings.token().get();
-            host.client().runLocked(() -> {
+            host.process().runLocked(() -> {
                 readingToken = false;
                 if (checked.equals(standby) && isAnswering() && !checked.token.equals(current)) {
                     checked.drop();
@@ -221,7 +220,7 @@ final class Uplink {
     private void onServed() {
         heardTick = ticks;
         servedTick = ticks;
-        readyUntil = host.client().scheduler().now() + TICKS_PER_LEASE * tickNanos;
+        readyUntil = host.process().scheduler().now() + TICKS_PER_LEASE * tickNanos;
         refused = false;
         wrongCluster = false;
         List.copyOf(attempts).forEach(Attempt::drop);
@@ -262,7 +261,7 @@ final class Uplink {
             link.send(Frames.encode(new Frame.Hello(
                     Frame.PROTOCOL,
                     token,
-                    host.client().application(),
+                    host.process().application(),
                     settings.description(),
                     settings.lease().toNanos(),
                     asStandby)));
@@ -296,14 +295,14 @@ final class Uplink {
         /** It does not queue with the application's threads, because they could delay a renewal. */
         private void unlessDropped(Runnable action) {
             try {
-                synchronized (host.client()) {
+                synchronized (host.process()) {
                     if (!dropped) {
                         action.run();
                     }
                 }
             } catch (RuntimeException | Error e) {
                 // The views may be half installed, so the holds must not stay valid.
-                host.client().close("the client failed with " + e);
+                host.process().close("the client failed with " + e);
                 host.fail(e);
             }
         }
@@ -436,7 +435,7 @@ final class Uplink {
         private void report(String cause) {
             // A refusal explains more than another server that is down.
             problem = refused ? problem : link.address() + ": " + cause;
-            long now = host.client().scheduler().now();
+            long now = host.process().scheduler().now();
             if (equals(chosen)) {
                 LOG.info("The connection to {} has ended: {}", link.address(), cause);
             } else if (now >= nextWarningAt && (refused || ticks - servedTick > SILENCE_TICKS)) {

@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.Announce;
-import io.zab.recipes.internal.format.Peers;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.Announce;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.recipes.internal.format.Heap;
 import io.zab.Codec;
-import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Heap;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +26,6 @@ public final class Budget extends RecipeState<BudgetCommand> {
     private static final int NAMESPACES_MAX = 1024;
     private static final int MARGIN_DIVISOR = 8;
     private static final long RESERVE_MIN_BYTES = 1 << 20;
-
-
 
     /** One row at most, under key 0. */
     private final Table<Long, Long> setting = new Table<>(Codec.longs(), Codec.longs(), (key, bytes) -> 0);

@@ -1,13 +1,12 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.Codec;
 import io.zab.PeerId;
-import io.zab.Tag;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Clients extends RecipeState<ClientCommand> {
 
-
-
     public static final Refusal DETACHED = Refusal.invalid("the client's connection has been replaced");
     public static final Refusal FEWER_NAMESPACES = Refusal.invalid("the client's token has lost a namespace");
 
@@ -37,7 +34,6 @@ public final class Clients extends RecipeState<ClientCommand> {
 
     /** The most clients with the same namespaces, including detached ones. */
     private static final int NAMESAKES_MAX = 20_000;
-
 
     /**
      * @param server 0 while it is detached
@@ -68,7 +64,6 @@ public final class Clients extends RecipeState<ClientCommand> {
     Clients(ReplicatedState state) {
         super(state, ClientCommand.class);
     }
-
 
     public @Nullable Row get(int client) {
         return rows.get((long) client);

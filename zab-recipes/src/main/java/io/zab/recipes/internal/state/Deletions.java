@@ -1,10 +1,9 @@
 package io.zab.recipes.internal.state;
 
 import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.Codec;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.DeleteBatch;
 import java.util.List;
 
 /**
@@ -12,8 +11,6 @@ import java.util.List;
  * targets, and neither a leased message nor a key that was written after it was listed.
  */
 public final class Deletions extends RecipeState<DeleteBatch> {
-
-
 
     Deletions(ReplicatedState state) {
         super(state, DeleteBatch.class);

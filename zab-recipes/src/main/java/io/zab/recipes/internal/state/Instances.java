@@ -1,11 +1,10 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.Codec;
-import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * charged, because a full cluster must still show its instances.
  */
 public final class Instances extends RecipeState<InstanceCommand> {
-
-
-
-
 
     /** @param since the leader's time at the process's first description */
     public record Instance(InstanceCommand.Describe description, long since) {}
@@ -48,7 +43,8 @@ public final class Instances extends RecipeState<InstanceCommand> {
         Stream<String> texts = Stream.concat(
                 Stream.of(next.application(), next.namespace(), next.host(), next.version()),
                 next.rejections().stream().flatMap(each -> Stream.of(each.key(), each.error())));
-        if (next.rejections().size() > InstanceCommand.REJECTIONS_MAX || texts.anyMatch(text -> text.length() > Limits.NAME_BYTES)) {
+        if (next.rejections().size() > InstanceCommand.REJECTIONS_MAX
+                || texts.anyMatch(text -> text.length() > Limits.NAME_BYTES)) {
             return Refusal.invalid("the description of this instance is too long");
         }
         long peer = state.proposer();

@@ -2,7 +2,6 @@ package io.zab.recipes.internal.state;
 
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.ClaimId;
-import java.util.Locale;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -11,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The named rows of one table, so that an operator can see what uses the memory and delete it.
  *
- * @param items takes a view under the client's monitor; the stream can then be read without it
+ * @param items takes a view under the monitor; the stream can then be read without it
  * @param remover deletes an item by name and id if it is still deletable, while a record is applied
  */
 public record Inventory(Category category, Supplier<Stream<Item>> items, BiPredicate<String, Long> remover) {

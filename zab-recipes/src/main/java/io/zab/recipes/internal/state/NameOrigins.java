@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.AnnounceOrigin;
-import io.zab.recipes.internal.format.Origin;
 import io.zab.Codec;
+import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records for each session whether the user chose its application's name. A part of mount version 4. */
 public final class NameOrigins extends RecipeState<AnnounceOrigin> {
-
 
     private final Table<Long, Origin> rows =
             new Table<>(Codec.longs(), Codec.records(Origin.class), (session, origin) -> 0);

@@ -1,19 +1,12 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.Command;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.Codec;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.format.command.RecordInput;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.Records;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,21 +21,24 @@ public abstract class RecipeState<C extends Command> {
     private final int code;
     private final Class<C> commands;
 
-protected RecipeState(ReplicatedState state, Class<C> commands) { this(state, Records.codeOf(commands), commands); }
+    protected RecipeState(ReplicatedState state, Class<C> commands) {
+        this(state, Records.codeOf(commands), commands);
+    }
 
-RecipeState(ReplicatedState state, int code, Class<C> commands) { this.state = state; this.code = code; this.commands = commands; }
+    RecipeState(ReplicatedState state, int code, Class<C> commands) {
+        this.state = state;
+        this.code = code;
+        this.commands = commands;
+    }
 
+    final int code() {
+        return code;
+    }
 
-
-    final int code() { return code; }
-
-final Object decodeAndApply(byte[] record) {
-Command command = Records.decode(record);
-return command == null ? ReplicatedState.MALFORMED : apply(commands.cast(command));
-}
-
-
-
+    final Object decodeAndApply(byte[] record) {
+        Command command = Records.decode(record);
+        return command == null ? ReplicatedState.MALFORMED : apply(commands.cast(command));
+    }
 
     /** Returns the result for the proposer: a {@link Refusal}, a {@code Boolean} or a {@code Long}. */
     protected abstract Object apply(C command);

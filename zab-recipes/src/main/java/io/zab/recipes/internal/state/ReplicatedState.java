@@ -1,17 +1,17 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.Records;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,14 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
 
-
-
-
     /** Set in a snapshot's version if it has the {@linkplain Table#optional optional} tables. */
     private static final int WITH_OPTIONAL = 1 << 16;
 
-/** The first mount version that has an {@link Upgrade}. */
-private static final int FIRST_UPGRADE = 3;
+    /** The first mount version that has an {@link Upgrade}. */
+    private static final int FIRST_UPGRADE = 3;
 
     /** In the order of their codes. */
     private final List<RecipeState<?>> parts = new ArrayList<>();
@@ -75,7 +72,9 @@ private static final int FIRST_UPGRADE = 3;
         add(instances);
         add(deletions);
         add(clients);
-        for (int each = FIRST_UPGRADE; each <= Records.VERSION; each++) { add(new Upgrade(this, each)); }
+        for (int each = FIRST_UPGRADE; each <= Records.VERSION; each++) {
+            add(new Upgrade(this, each));
+        }
         add(applications);
         add(origins);
     }
@@ -143,8 +142,6 @@ private static final int FIRST_UPGRADE = 3;
         return version < target && target >= FIRST_UPGRADE ? Records.upgradeTo(target) : null;
     }
 
-
-
     RecipeState<?> part(int code) {
         return Objects.requireNonNull(byCode[code]);
     }
@@ -178,7 +175,6 @@ private static final int FIRST_UPGRADE = 3;
     private @Nullable RecipeState<?> partOf(byte[] record) {
         return record.length == 0 || record[0] < 0 ? null : byCode[record[0]];
     }
-
 
     /** Applies the record that the current one wraps, with a client as its proposer. */
     Object applyAs(int client, byte[] record) {
@@ -339,7 +335,6 @@ private static final int FIRST_UPGRADE = 3;
                 : applications.checkNamespace(claim.session());
     }
 
-
     public void registerClaim(ClaimId claim, RecipeState<?> part) {
         claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
         if (Peers.isClient(proposer)) {
@@ -371,10 +366,10 @@ private static final int FIRST_UPGRADE = 3;
     }
 
     /** Returns what the owner of a claim needs to know about it. */
-public View.OfClaim viewOf(ClaimId claim) {
-RecipeState<?> part = claimsOf(claim.session()).get(claim);
-return part == null ? new View.Ended(claim) : part.viewOf(claim);
-}
+    public View.OfClaim viewOf(ClaimId claim) {
+        RecipeState<?> part = claimsOf(claim.session()).get(claim);
+        return part == null ? new View.Ended(claim) : part.viewOf(claim);
+    }
 
     /** Returns whether the proposer may act on a claim. A node is trusted with all, and a client only with its own. */
     public boolean mayUse(ClaimId claim) {

@@ -1,16 +1,15 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.Codec;
 import io.zab.PeerId;
-import io.zab.Tag;
 import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * fires, as long as clock rates differ by at most a factor of 1.25.
  */
 public final class Sessions extends RecipeState<SessionCommand> {
-
-
-
 
     private final Table<Long, Session> sessions =
             new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Charges.ROW_BYTES);
@@ -65,7 +61,6 @@ public final class Sessions extends RecipeState<SessionCommand> {
         return ids == null ? List.of() : ids.stream().map(sessions::require).toList();
     }
 
-
     /** Returns the {@link Peers#label} of the peer of a claim that exists. */
     public PeerId peerOf(ClaimId claim) {
         return Peers.label(sessions.require(claim.session()).peer());
@@ -92,7 +87,8 @@ public final class Sessions extends RecipeState<SessionCommand> {
         } else if (command instanceof SessionCommand.Open open) {
             return open(open);
         } else if (command instanceof SessionCommand.Suspect suspect) {
-            matching(session -> suspect.peer() == SessionCommand.ALL_PEERS || state.clients().nodeOf(session.peer()) == suspect.peer())
+            matching(session -> suspect.peer() == SessionCommand.ALL_PEERS
+                            || state.clients().nodeOf(session.peer()) == suspect.peer())
                     .forEach(this::suspect);
         } else if (command instanceof SessionCommand.Refute refute && belongsToProposer(refute.session())) {
             refute(sessions.require(refute.session()), refute.suspicion());

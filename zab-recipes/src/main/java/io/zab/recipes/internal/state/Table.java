@@ -66,7 +66,6 @@ public final class Table<K extends Comparable<K>, V> implements Section {
         return firstVersion;
     }
 
-
     public @Nullable V get(K key) {
         return rows.get(key);
     }

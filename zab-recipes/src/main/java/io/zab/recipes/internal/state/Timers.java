@@ -1,10 +1,10 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.Tick;
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.Tick;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -22,7 +22,6 @@ public final class Timers extends RecipeState<Tick> {
     private static final long TIME_MAX = Long.MAX_VALUE / 2;
     /** The {@code seen} of a tick whose time is behind its leader's clock. No timer is created at this zxid. */
     private static final long HELD_BACK = 0;
-
 
     private record Key(int part, long id) implements Comparable<Key> {
         @Override

@@ -2,12 +2,10 @@ package io.zab.recipes.internal.state;
 
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.UpgradeCommand;
-import io.zab.Codec;
 import java.util.List;
 
 /** Marks the log position from which the rules of a mount version apply; see {@link ReplicatedState#version}. */
 final class Upgrade extends RecipeState<UpgradeCommand> {
-    
 
     Upgrade(ReplicatedState state, int version) {
         super(state, Records.firstCodeOf(version), UpgradeCommand.class);

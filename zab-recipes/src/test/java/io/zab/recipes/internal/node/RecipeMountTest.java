@@ -13,7 +13,7 @@ import io.zab.Zxid;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.testkit.cluster.TestCluster;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -123,19 +123,19 @@ class RecipeMountTest {
         assertThat(recipes.isReachable(3)).isFalse();
     }
 
-    private RecipeClient startFull() {
+    private RecipeProcess startFull() {
         FakeHost host = new FakeHost();
         host.full = true;
         recipes.onStart(host);
-        return recipes.engine().client();
+        return recipes.engine().process();
     }
 
     @Test
     void alarmRunsDuringAStreamOfRejections() throws Exception {
-        RecipeClient client = startFull();
+        RecipeProcess process = startFull();
         CompletableFuture<Boolean> alarmCameFirst = new CompletableFuture<>();
         recipes.propose(new byte[1], MountHost.Lane.DIRECT, Duration.ofDays(1), (result, failure) -> {
-            client.scheduler().after(0, () -> alarmCameFirst.complete(true));
+            process.scheduler().after(0, () -> alarmCameFirst.complete(true));
             proposeRepeatedly(1_000, () -> alarmCameFirst.complete(false));
         });
         assertThat(alarmCameFirst.get()).isTrue();
@@ -172,7 +172,7 @@ class RecipeMountTest {
         FakeHost host = new FakeHost();
         recipes.onStart(host);
         CompletableFuture<Long> read = recipes.engine().counter("c").get();
-        synchronized (recipes.engine().client()) {
+        synchronized (recipes.engine().process()) {
             CompletableFuture.runAsync(() -> host.barrier.complete(Zxid.NONE), task -> new Thread(task).start())
                     .get(30, TimeUnit.SECONDS);
         }
@@ -188,9 +188,9 @@ class RecipeMountTest {
             return own.engine();
         })) {
             Hold hold = cluster.get(2).lock("a").acquireBlocking();
-            RecipeClient client = cluster.get(2).client();
-            synchronized (client) {
-                client.scheduler().after(0, () -> {
+            RecipeProcess process = cluster.get(2).process();
+            synchronized (process) {
+                process.scheduler().after(0, () -> {
                     throw new OutOfMemoryError("expected by the test");
                 });
             }
@@ -216,14 +216,14 @@ class RecipeMountTest {
         })) {
             ZabNode node = cluster.node(1);
             Hold hold = cluster.get(1).lock("a").acquireBlocking();
-            RecipeClient client = cluster.get(1).client();
+            RecipeProcess process = cluster.get(1).process();
             Error error = new OutOfMemoryError("expected by the test");
             Runnable failing = () -> {
                 throw error;
             };
 
             if (onTimer) {
-                client.runLocked(() -> client.scheduler().after(0, failing));
+                process.runLocked(() -> process.scheduler().after(0, failing));
             } else {
                 recipes.dispatch(failing);
             }

@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.node;
 
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.recipes.internal.format.Heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.state.Budget;
+import io.zab.recipes.internal.format.Heap;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -169,7 +168,7 @@ class SmallHeapTest {
         startAll(1000);
         fillTo(440, 10_000);
         var report = new BudgetCommand.ReportHeap(new Heap(400 * KIB, 0));
-        cluster.await(cluster.zab(3).client().submit(null, report, done -> done));
+        cluster.await(cluster.zab(3).process().submit(null, report, done -> done));
         assertThat(accepts(10)).isFalse();
 
         restart(3, 400);

@@ -11,22 +11,22 @@ import org.junit.jupiter.api.Test;
 
 class SchedulerTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
-    private final RecipeClient client = cluster.zab(2).client();
+    private final RecipeProcess process = cluster.zab(2).process();
 
     @Test
     void pollReleasesTheMonitorBetweenSlicesOfDueActions() {
         List<Integer> ran = new ArrayList<>();
         IntStream.range(0, 100)
-                .forEach(number -> client.scheduler().after(0, () -> {
+                .forEach(number -> process.scheduler().after(0, () -> {
                     cluster.jump(Duration.ofMillis(1));
                     ran.add(number);
                 }));
 
-        long pause = client.poll();
+        long pause = process.poll();
 
         assertThat(ran).hasSize(5);
         assertThat(pause).isBetween(1L, Duration.ofMillis(1).toNanos());
-        IntStream.range(1, 20).forEach(slice -> client.poll());
+        IntStream.range(1, 20).forEach(slice -> process.poll());
         assertThat(ran).isEqualTo(IntStream.range(0, 100).boxed().toList());
     }
 }

@@ -1,8 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.format.command.CounterCommand;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,10 +17,11 @@ import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.gateway.ClientInfo;
 import io.zab.recipes.internal.node.gateway.Gateway;
-import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.counter.CounterState;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
@@ -155,7 +153,7 @@ class ClientFailoverTest {
 
     @Test
     void commandOfAnOlderConnectionIsVoid() {
-        Clients clients = cluster.node(2).recipes.state().clients();
+
         client.wire.reset();
         cluster.await(counter.get());
         byte[] add = Records.encode(new CounterCommand.Add("counter", 1));
@@ -215,7 +213,8 @@ class ClientFailoverTest {
         var waiting = client.zab.lock("lock").acquire();
         cluster.run();
         long zxid = client.host.mirror.zxid();
-        View invented = new View.Grant(new ClaimId(client.zab.client().session().id(), 2), zxid, false);
+        View invented =
+                new View.Grant(new ClaimId(client.zab.process().session().id(), 2), zxid, false);
         client.wire.down().send(Frames.encode(new Frame.Update(zxid, zxid, List.of(invented), List.of())));
         Hold second = cluster.await(waiting);
         cluster.node(2).suspended = true;

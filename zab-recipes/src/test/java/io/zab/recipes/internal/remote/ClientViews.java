@@ -1,11 +1,10 @@
 package io.zab.recipes.internal.remote;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Publisher;
-import io.zab.recipes.internal.process.Engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;

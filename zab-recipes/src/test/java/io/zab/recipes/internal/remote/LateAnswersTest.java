@@ -54,7 +54,8 @@ class LateAnswersTest {
         assertThat(cluster.await(take)).isPresent();
         client.paused = true;
         cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
-        assertThat(cluster.node(1).recipes.parts().queues().stats("shop:q").dead()).isEqualTo(1);
+        assertThat(cluster.node(1).recipes.parts().queues().stats("shop:q").dead())
+                .isEqualTo(1);
     }
 
     private Setting<Long> setting(String key) {

@@ -1,26 +1,5 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.format.command.UpgradeCommand;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.NamedWorkerCommand;
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
-import io.zab.recipes.internal.format.command.SessionCommand;
-import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.command.AnnounceOrigin;
-import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
-import io.zab.recipes.internal.format.command.CounterCommand;
-import io.zab.recipes.internal.format.command.FailWithFrames;
-import io.zab.recipes.internal.format.command.LockCommand;
-import io.zab.recipes.internal.format.command.Announce;
-import io.zab.recipes.internal.format.command.Command;
-import io.zab.recipes.internal.format.command.BarrierCommand;
-import io.zab.recipes.internal.format.command.Tick;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.command.LatchCommand;
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.recipes.internal.format.command.DeliveryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
@@ -29,24 +8,36 @@ import io.zab.Zxid;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Session;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.Announce;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.BarrierCommand;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.LatchCommand;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.Tick;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.format.command.UpgradeCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
-import io.zab.recipes.internal.state.barrier.BarrierState;
-import io.zab.recipes.internal.state.counter.CounterState;
 import io.zab.recipes.internal.state.job.JobState;
-import io.zab.recipes.internal.state.job.UnlaunchedRuns;
-import io.zab.recipes.internal.state.latch.LatchState;
-import io.zab.recipes.internal.state.lock.LockExtension;
 import io.zab.recipes.internal.state.lock.LockState;
-import io.zab.recipes.internal.state.queue.DeliveryLimits;
-import io.zab.recipes.internal.state.queue.MessageHistory;
 import io.zab.recipes.internal.state.queue.QueueState;
-import io.zab.recipes.internal.state.queue.TimedOffers;
-import io.zab.recipes.internal.state.work.WorkExtension;
 import io.zab.recipes.internal.state.work.WorkState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -181,7 +172,7 @@ class ArbitraryCommandsTest {
 
     private byte[] record(Object command) {
         byte[] record = Records.encode((Command) command);
-record[0] = (byte) code; // The upgrades share a type.
+        record[0] = (byte) code; // The upgrades share a type.
         return switch (random.nextInt(30)) {
             case 0 -> Arrays.copyOf(record, random.nextInt(record.length + 2));
             case 1 -> {

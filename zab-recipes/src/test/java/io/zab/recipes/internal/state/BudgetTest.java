@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.state;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,8 +8,9 @@ import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.work.WorkOptions;
 import java.io.ByteArrayInputStream;
@@ -34,7 +33,7 @@ class BudgetTest {
     private int keys;
 
     private void set(BudgetCommand command) {
-        cluster.await(zab.client().submit(null, command, result -> result));
+        cluster.await(zab.process().submit(null, command, result -> result));
     }
 
     private boolean fits(CompletableFuture<?> write) {
@@ -164,7 +163,9 @@ class BudgetTest {
         assertThat(cluster.node(2).snapshot()).isEqualTo(snapshot);
         assertThat(hold.isValid()).isTrue();
 
-        assertThatThrownBy(() -> cluster.node(2).recipes.restore(new DataInputStream(new ByteArrayInputStream(snapshot, 0, 1000))))
+        assertThatThrownBy(() -> cluster.node(2)
+                        .recipes
+                        .restore(new DataInputStream(new ByteArrayInputStream(snapshot, 0, 1000))))
                 .isInstanceOf(IOException.class);
         assertThat(cluster.zab(2).config().getLocal("0")).isCompletedExceptionally();
     }

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.format.command;
 
-import io.zab.recipes.internal.format.Heap;
 import io.zab.Tag;
+import io.zab.recipes.internal.format.Heap;
 
 /** The commands that set the memory limits. */
 public sealed interface BudgetCommand extends Command {

@@ -1,14 +1,14 @@
 package io.zab.recipes.internal.format.command;
 
-import java.util.List;
 import io.zab.Tag;
+import java.util.List;
 
 /** The commands that a server proposes for its clients. */
 public sealed interface ClientCommand extends Command {
     /** The most commands of one client that are not acknowledged. */
     int WINDOW = 256;
 
-    /** What {@link ClientForward} adds to the size of a record. */
+    /** What {@link Forward} adds to the size of a record. */
     int FORWARD_BYTES = 35;
 
     /** The number of an idempotent command that may overtake others. Its result is not stored. */
@@ -25,7 +25,8 @@ public sealed interface ClientCommand extends Command {
 
     /** Applies a record with the client as its proposer, and forgets the acknowledged results. */
     @Tag(2)
-    record Forward(int client, long generation, long number, long acknowledged, byte[] record) implements ClientCommand {}
+    record Forward(int client, long generation, long number, long acknowledged, byte[] record)
+            implements ClientCommand {}
 
     /** Ends a generation, and suspects the client's sessions. */
     @Tag(3)

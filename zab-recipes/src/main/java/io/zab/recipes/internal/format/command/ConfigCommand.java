@@ -1,12 +1,12 @@
 package io.zab.recipes.internal.format.command;
 
-import io.zab.recipes.internal.format.Refusal;
+import io.zab.Tag;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Checks;
-import org.jspecify.annotations.Nullable;
-import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Refusal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of the configuration store. */
 public sealed interface ConfigCommand extends Command {
@@ -63,5 +63,4 @@ public sealed interface ConfigCommand extends Command {
         }
         return refusal;
     }
-
 }

@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.format.command;
 
-import java.util.List;
 import io.zab.recipes.internal.format.Category;
+import java.util.List;
 
 /**  */
-    /** Its result is the number of deleted targets. */
-    public record DeleteBatch(Category category, List<Target> targets) implements Command {
+/** Its result is the number of deleted targets. */
+public record DeleteBatch(Category category, List<Target> targets) implements Command {
     /** Keeps the apply thread from spending long on one record. */
     public static final int TARGETS_MAX = 1_000;
 

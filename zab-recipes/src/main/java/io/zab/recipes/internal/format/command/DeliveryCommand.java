@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.format.command;
 
-import java.util.concurrent.TimeUnit;
 import io.zab.Tag;
+import java.util.concurrent.TimeUnit;
 
 /** The commands of deliveries whose crashes count as attempts. */
 public sealed interface DeliveryCommand extends Command {

@@ -1,10 +1,10 @@
 package io.zab.recipes.internal.format.command;
 
-import java.util.List;
 import io.zab.Tag;
+import java.util.List;
 
 /** The commands that keep the list of instances current. */
-    public sealed interface InstanceCommand extends Command {
+public sealed interface InstanceCommand extends Command {
     int REJECTIONS_MAX = 8;
 
     /** A revision of a setting that the process could not decode. */

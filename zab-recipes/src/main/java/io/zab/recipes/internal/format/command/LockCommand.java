@@ -1,8 +1,8 @@
 package io.zab.recipes.internal.format.command;
 
+import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
-import io.zab.Tag;
 
 /** The commands that mount version 2 adds to the locks. */
 public sealed interface LockCommand extends Command {

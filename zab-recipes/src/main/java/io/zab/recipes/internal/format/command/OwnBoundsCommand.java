@@ -1,9 +1,9 @@
 package io.zab.recipes.internal.format.command;
 
-import io.zab.recipes.internal.format.Checks;
-import org.jspecify.annotations.Nullable;
-import io.zab.recipes.internal.format.Refusal;
 import io.zab.Tag;
+import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that mount version 2 adds to the queues. An offer or take may name any bounds, which apply to it. */
 public sealed interface OwnBoundsCommand extends Command {
@@ -23,5 +23,4 @@ public sealed interface OwnBoundsCommand extends Command {
     static @Nullable Refusal checkKey(String key, long retentionNanos) {
         return Checks.first(Checks.name("key", key), Checks.delay("key retention", retentionNanos));
     }
-
 }

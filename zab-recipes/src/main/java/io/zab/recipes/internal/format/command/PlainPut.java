@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.format.command;
 
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
-import io.zab.recipes.internal.state.config.ConfigState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * derived codec, which needs reflection and several copies of the value.
  */
 public final class PlainPut {
-static final byte CODE = 4;
+    static final byte CODE = 4;
 
     /** The part's code, the tag of a commit, its session, the number of operations and the tag of a put. */
     private static final byte[] HEADER = {CODE, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 3};

@@ -1,110 +1,134 @@
 package io.zab.recipes.internal.format.command;
 
-import java.util.function.Function;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.io.DataOutput;
 import io.zab.Codec;
-import io.zab.recipes.Limits;
-import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.format.Kind;
-import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.format.View;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes commands as log records: one byte with the code of a part of the state, and then the command. Thread-safe. */
 public final class Records {
-/** The newest version of the mount. */
-public static final int VERSION = 4;
+    /** The newest version of the mount. */
+    public static final int VERSION = 4;
 
-/** The lowest code of each mount version, from version 1 on. */
-private static final int[] FIRST_CODES = {0, 16, 32, 64};
+    /** The lowest code of each mount version, from version 1 on. */
+    private static final int[] FIRST_CODES = {0, 16, 32, 64};
 
-private record Part<C extends Command>(int code, Class<C> type, Codec<C> codec) {
-Part(int code, Class<C> type) { this(code, type, Codec.records(type)); }
+    private record Part<C extends Command>(int code, Class<C> type, Codec<C> codec) {
+        Part(int code, Class<C> type) {
+            this(code, type, Codec.records(type));
+        }
 
-void write(Command command, DataOutput out) throws IOException { out.write(code); codec.write(type.cast(command), out); }
-}
+        void write(Command command, DataOutput out) throws IOException {
+            out.write(code);
+            codec.write(type.cast(command), out);
+        }
+    }
 
-/** A code is never changed or reused. */
-private static final List<Part<?>> PARTS = List.of(
-new Part<>(0, Tick.class),
-new Part<>(1, SessionCommand.class),
-new Part<>(2, Acquire.class),
-new Part<>(3, QueueCommand.class),
-new Part<>(PlainPut.CODE, ConfigCommand.class),
-new Part<>(5, WorkCommand.class),
-new Part<>(6, CounterCommand.class),
-new Part<>(7, LatchCommand.class),
-new Part<>(8, BarrierCommand.class),
-new Part<>(16, JobCommand.class),
-new Part<>(18, LockCommand.class),
-new Part<>(19, OwnBoundsCommand.class),
-new Part<>(21, NamedWorkerCommand.class),
-new Part<>(32, UpgradeCommand.class),
-new Part<>(35, AttemptCommand.class),
-new Part<>(48, UnlaunchedRunCommand.class),
-new Part<>(51, TimedOfferCommand.class),
-new Part<>(52, Announce.class),
-new Part<>(64, UpgradeCommand.class),
-new Part<>(67, DeliveryCommand.class),
-new Part<>(68, AnnounceOrigin.class),
-new Part<>(72, BudgetCommand.class),
-new Part<>(80, ClientCommand.class),
-new Part<>(90, InstanceCommand.class),
-new Part<>(91, FailWithFrames.class),
-new Part<>(92, DeleteBatch.class));
+    /** A code is never changed or reused. */
+    private static final List<Part<?>> PARTS = List.of(
+            new Part<>(0, Tick.class),
+            new Part<>(1, SessionCommand.class),
+            new Part<>(2, Acquire.class),
+            new Part<>(3, QueueCommand.class),
+            new Part<>(PlainPut.CODE, ConfigCommand.class),
+            new Part<>(5, WorkCommand.class),
+            new Part<>(6, CounterCommand.class),
+            new Part<>(7, LatchCommand.class),
+            new Part<>(8, BarrierCommand.class),
+            new Part<>(16, JobCommand.class),
+            new Part<>(18, LockCommand.class),
+            new Part<>(19, OwnBoundsCommand.class),
+            new Part<>(21, NamedWorkerCommand.class),
+            new Part<>(32, UpgradeCommand.class),
+            new Part<>(35, AttemptCommand.class),
+            new Part<>(48, UnlaunchedRunCommand.class),
+            new Part<>(51, TimedOfferCommand.class),
+            new Part<>(52, Announce.class),
+            new Part<>(64, UpgradeCommand.class),
+            new Part<>(67, DeliveryCommand.class),
+            new Part<>(68, AnnounceOrigin.class),
+            new Part<>(72, BudgetCommand.class),
+            new Part<>(80, ClientCommand.class),
+            new Part<>(90, InstanceCommand.class),
+            new Part<>(91, FailWithFrames.class),
+            new Part<>(92, DeleteBatch.class));
 
-private static final Map<Integer, Part<?>> BY_CODE = PARTS.stream().collect(Collectors.toMap(Part::code, Function.identity()));
+    private static final Map<Integer, Part<?>> BY_CODE =
+            PARTS.stream().collect(Collectors.toMap(Part::code, Function.identity()));
 
-private static final ClassValue<Part<?>> BY_TYPE = new ClassValue<>() {
-@Override
-protected Part<?> computeValue(Class<?> type) {
-return PARTS.stream().filter(part -> part.type().isAssignableFrom(type)).findFirst().orElseThrow();
-}
-};
+    private static final ClassValue<Part<?>> BY_TYPE = new ClassValue<>() {
+        @Override
+        protected Part<?> computeValue(Class<?> type) {
+            return PARTS.stream()
+                    .filter(part -> part.type().isAssignableFrom(type))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    };
 
-private Records() {}
+    private Records() {}
 
-public static List<Class<?>> commandTypes() { return PARTS.stream().<Class<?>>map(Part::type).distinct().toList(); }
+    public static List<Class<?>> commandTypes() {
+        return PARTS.stream().<Class<?>>map(Part::type).distinct().toList();
+    }
 
-public static int codeOf(Class<? extends Command> type) { return BY_TYPE.get(type).code(); }
+    public static int codeOf(Class<? extends Command> type) {
+        return BY_TYPE.get(type).code();
+    }
 
-public static byte[] encode(Command command) {
-ByteArrayOutputStream bytes = new ByteArrayOutputStream(96);
-try { BY_TYPE.get(command.getClass()).write(command, new DataOutputStream(bytes)); } catch (IOException e) { throw new UncheckedIOException(e); }
-return bytes.toByteArray();
-}
+    public static byte[] encode(Command command) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(96);
+        try {
+            BY_TYPE.get(command.getClass()).write(command, new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
 
-/** Returns a record's command; null if it is malformed. */
-public static @Nullable Command decode(byte[] record) {
-Command put = PlainPut.decode(record);
-Part<?> part = put != null || record.length == 0 ? null : BY_CODE.get((int) record[0]);
-if (part == null) { return put; }
-RecordInput in = new RecordInput(record, 1);
-try {
-Command command = part.codec().read(new DataInputStream(in));
-return in.available() == 0 ? command : null;
-} catch (IOException e) { return null; }
-}
+    /** Returns a record's command; null if it is malformed. */
+    public static @Nullable Command decode(byte[] record) {
+        Command put = PlainPut.decode(record);
+        Part<?> part = put != null || record.length == 0 ? null : BY_CODE.get((int) record[0]);
+        if (part == null) {
+            return put;
+        }
+        RecordInput in = new RecordInput(record, 1);
+        try {
+            Command command = part.codec().read(new DataInputStream(in));
+            return in.available() == 0 ? command : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
 
-/** Returns the record of the {@link UpgradeCommand} of a mount version, which must be 3 or later. */
-public static byte[] upgradeTo(int version) { return new byte[] {(byte) firstCodeOf(version)}; }
+    /** Returns the record of the {@link UpgradeCommand} of a mount version, which must be 3 or later. */
+    public static byte[] upgradeTo(int version) {
+        return new byte[] {(byte) firstCodeOf(version)};
+    }
 
-public static int firstCodeOf(int version) { return FIRST_CODES[version - 1]; }
+    public static int firstCodeOf(int version) {
+        return FIRST_CODES[version - 1];
+    }
 
-/** Returns the mount version that a record needs. */
-public static int versionOf(byte[] record) { return record.length == 0 ? 1 : versionOfCode(record[0]); }
+    /** Returns the mount version that a record needs. */
+    public static int versionOf(byte[] record) {
+        return record.length == 0 ? 1 : versionOfCode(record[0]);
+    }
 
-public static int versionOfCode(int code) {
-int version = VERSION;
-while (version > 1 && code < firstCodeOf(version)) { version--; }
-return version;
-}
+    public static int versionOfCode(int code) {
+        int version = VERSION;
+        while (version > 1 && code < firstCodeOf(version)) {
+            version--;
+        }
+        return version;
+    }
 }

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.format.command;
 
-import io.zab.recipes.internal.format.ClaimId;
 import io.zab.Tag;
+import io.zab.recipes.internal.format.ClaimId;
 
 /** The commands of the sessions. */
 public sealed interface SessionCommand extends Command {

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.format.command;
 
-
 /**
  * Advances cluster time.
  *

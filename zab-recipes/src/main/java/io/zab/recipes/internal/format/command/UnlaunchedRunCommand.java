@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.format.command;
 
-import io.zab.recipes.internal.format.ClaimId;
 import io.zab.Tag;
+import io.zab.recipes.internal.format.ClaimId;
 
 /** The commands for runs whose task was never called. */
 public sealed interface UnlaunchedRunCommand extends Command {
@@ -14,5 +14,6 @@ public sealed interface UnlaunchedRunCommand extends Command {
 
     /** Claims a run that was given back, or skips it. */
     @Tag(2)
-    record Reclaim(ClaimId runner, long revision, long token, long time, boolean skip) implements UnlaunchedRunCommand {}
+    record Reclaim(ClaimId runner, long revision, long token, long time, boolean skip)
+            implements UnlaunchedRunCommand {}
 }

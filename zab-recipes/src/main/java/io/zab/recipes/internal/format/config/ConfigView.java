@@ -1,28 +1,26 @@
 package io.zab.recipes.internal.format.config;
 
-import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.View;
-import java.util.TreeMap;
-import java.util.Map;
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.state.config.ChangeLog;
+import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.View;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * The store at one moment. Immutable, so it can be read without the client's monitor.
+ * The store at one moment. Immutable, so it can be read without the monitor.
  *
  * @param revision every change up to this zxid is included, and no later one
  * @param trimmedThrough the change log lacks changes at or before this revision
  */
-public record ConfigView(
-        PersistentMap<String, KeyHistory> keys, Revisions log, long revision, long trimmedThrough) {
+public record ConfigView(PersistentMap<String, KeyHistory> keys, Revisions log, long revision, long trimmedThrough) {
     /** A restore that relies on the clock skips at least this many epochs. */
     private static final long RESTORE_EPOCHS_MIN = 1_000;
 
@@ -131,5 +129,4 @@ public record ConfigView(
                 .orElse(0L);
         return new ConfigView(keys, Revisions.of(log), revision, 0);
     }
-
 }

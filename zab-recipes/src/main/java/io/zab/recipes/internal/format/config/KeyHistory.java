@@ -1,9 +1,8 @@
 package io.zab.recipes.internal.format.config;
 
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.format.Charges;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

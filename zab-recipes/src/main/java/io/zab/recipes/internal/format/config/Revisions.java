@@ -1,14 +1,7 @@
 package io.zab.recipes.internal.format.config;
 
-import io.zab.Codec;
-import io.zab.Snapshot;
 import io.zab.collect.PersistentMap;
-import io.zab.recipes.internal.format.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.format.config.ConfigView.Revision;
-import io.zab.recipes.internal.state.Section;
-import java.io.DataInput;
-import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +39,12 @@ public record Revisions(Revision[] oldest, PersistentMap<Long, Revision[]> middl
         return found;
     }
 
-/** Returns a log of these revisions. */
-static Revisions of(List<Revision> revisions) {
-PersistentMap<Long, Revision[]> chunks = PersistentMap.empty();
-for (Revision revision : revisions) { chunks = chunks.put(revision.zxid(), new Revision[] {revision}); }
-return new Revisions(new Revision[0], chunks, new Revision[0]);
-}
+    /** Returns a log of these revisions. */
+    static Revisions of(List<Revision> revisions) {
+        PersistentMap<Long, Revision[]> chunks = PersistentMap.empty();
+        for (Revision revision : revisions) {
+            chunks = chunks.put(revision.zxid(), new Revision[] {revision});
+        }
+        return new Revisions(new Revision[0], chunks, new Revision[0]);
+    }
 }

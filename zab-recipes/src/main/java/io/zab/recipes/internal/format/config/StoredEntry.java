@@ -1,12 +1,11 @@
 package io.zab.recipes.internal.format.config;
 
-import io.zab.recipes.internal.format.Peers;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.state.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;

@@ -1,8 +1,7 @@
 package io.zab.recipes.internal.format.config;
 
-import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.format.Charges;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,8 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.queue.MessageTables;
 import io.zab.recipes.queue.QueueStats;
 import java.util.HashMap;
@@ -16,14 +15,14 @@ import java.util.Map;
  * @param oldest the Unix milliseconds at which its oldest ready message was offered; 0 if none has a known time
  */
 public record Backlog(String queue, QueueStats stats, long oldest) {
-    /** Lists all queues. It searches the messages outside the client's monitor. */
+    /** Lists all queues. It searches the messages outside the monitor. */
     public static List<Backlog> of(Coordination zab) {
         return RecipeNode.find(zab).map(Backlog::read).orElse(List.of());
     }
 
     static List<Backlog> read(RecipeNode node) {
         Map<String, QueueStats> queues = new HashMap<>();
-        MessageTables tables = node.client().callLocked(() -> {
+        MessageTables tables = node.process().callLocked(() -> {
             node.parts().queues().forEachQueue(queues::put);
             return MessageTables.of(node.parts().queues());
         });

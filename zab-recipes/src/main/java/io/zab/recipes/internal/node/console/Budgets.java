@@ -1,10 +1,8 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.util.ArrayList;
@@ -40,7 +38,7 @@ public final class Budgets {
                         + unset + "\"");
     }
 
-    /** The caller holds the client's monitor. */
+    /** The caller holds the monitor. */
     static Map<String, @Nullable Object> describe(ReplicatedState state) {
         Budget budget = state.budget();
         List<Object> quotas = new ArrayList<>();
@@ -64,12 +62,16 @@ public final class Budgets {
 
     /** Returns the highest share of its quota that a namespace uses; 0 without quotas, and NaN on a client. */
     public static double fullestQuota(Coordination zab) {
-        return RecipeNode.find(zab).map(node -> node.client().callLocked(() -> fullestQuota(node.state()))).orElse(Double.NaN);
-}
+        return RecipeNode.find(zab)
+                .map(node -> node.process().callLocked(() -> fullestQuota(node.state())))
+                .orElse(Double.NaN);
+    }
 
-private static double fullestQuota(ReplicatedState state) {
-double share = 0;
-for (var row : state.budget().quotas()) { share = Math.max(share, state.usage().of(row.key()) / Math.max(1.0, row.value())); }
-return share;
+    private static double fullestQuota(ReplicatedState state) {
+        double share = 0;
+        for (var row : state.budget().quotas()) {
+            share = Math.max(share, state.usage().of(row.key()) / Math.max(1.0, row.value()));
+        }
+        return share;
     }
 }

@@ -1,16 +1,12 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.Instances;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.queue.QueueState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,16 +88,16 @@ final class InstanceList {
     private InstanceList() {}
 
     static Stream<Row> read(RecipeNode node) {
-        RecipeClient client = node.client();
+        RecipeProcess process = node.process();
         InstanceList list = new InstanceList();
-        client.runLocked(() -> list.addMembers(node.state()));
-        for (var job : client.callLocked(node.parts().jobs()::jobs)) {
+        process.runLocked(() -> list.addMembers(node.state()));
+        for (var job : process.callLocked(node.parts().jobs()::jobs)) {
             Member runner = list.byPeer.get((long) job.value().current().peer());
             if (runner != null && job.value().current().exists()) {
                 runner.add("job " + job.key(), 1);
             }
         }
-        for (var request : client.callLocked(node.parts().locks()::requests)) {
+        for (var request : process.callLocked(node.parts().locks()::requests)) {
             if (request.value().token() != 0) {
                 String kind =
                         request.value().kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -109,12 +105,12 @@ final class InstanceList {
             }
         }
         QueueState queues = node.parts().queues();
-        client.runLocked(() -> queues.forEachQueue((name, stats) -> {
+        process.runLocked(() -> queues.forEachQueue((name, stats) -> {
             if (stats.leased() > 0) {
                 queues.leases(name).forEach((session, count) -> list.add(session, "message of " + name, count));
             }
         }));
-        for (var item : client.callLocked(node.parts().work()::items)) {
+        for (var item : process.callLocked(node.parts().work()::items)) {
             list.add(item.value().owner().session(), "item of " + item.value().group(), 1);
         }
         return list.byPeer.entrySet().stream().map(member -> member.getValue().row(member.getKey()));
@@ -156,7 +152,7 @@ final class InstanceList {
     /** Lists the first instances that could not decode this revision. An error may quote the value. */
     static List<Map<String, @Nullable Object>> rejections(RecipeNode node, Entry entry, boolean showsValues) {
         List<Map<String, @Nullable Object>> found = new ArrayList<>();
-        for (var row : node.client().callLocked(node.state().instances()::byPeer)) {
+        for (var row : node.process().callLocked(node.state().instances()::byPeer)) {
             InstanceCommand.Describe instance = row.value().description();
             for (InstanceCommand.Rejection rejection : instance.rejections()) {
                 if (rejection.revision() == entry.revision()

@@ -1,10 +1,10 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,23 +19,23 @@ public final class LargestUser {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Map<String, String> byNamespace = new HashMap<>();
     private long searchedAt;
     private long usedThen;
 
     public LargestUser(RecipeNode node) {
         this.node = node;
-this.client = node.client();
+        this.process = node.process();
     }
 
     /**
-     * Returns the refusal with one more sentence. It adds nothing under the client's monitor.
+     * Returns the refusal with one more sentence. It adds nothing under the monitor.
      *
      * @param namespace the only one that the caller may see; empty if it sees all
      */
     public Refusal explain(Refusal refusal, String namespace) {
-        return refusal.cause() != Refusal.Cause.MEMORY || Thread.holdsLock(client)
+        return refusal.cause() != Refusal.Cause.MEMORY || Thread.holdsLock(process)
                 ? refusal
                 : new Refusal(refusal.cause(), refusal.message() + sentence(namespace));
     }
@@ -47,8 +47,8 @@ this.client = node.client();
     }
 
     private synchronized String sentence(String namespace) {
-        long used = client.callLocked(node.state()::usedBytes);
-        long now = client.host().nanoTime();
+        long used = process.callLocked(node.state()::usedBytes);
+        long now = process.host().nanoTime();
         if (now - searchedAt > REUSE_NANOS || Math.abs(used - usedThen) > usedThen / 16) {
             byNamespace.clear();
             searchedAt = now;

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import static io.zab.recipes.internal.node.console.Row.object;
 import static io.zab.recipes.internal.node.console.Row.sortable;
 import static io.zab.recipes.internal.node.console.Row.stream;
@@ -15,8 +14,8 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.lock.LockState;
 import io.zab.recipes.internal.state.queue.MessageHistory;
 import io.zab.recipes.internal.state.queue.MessageTables;
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The console's lists, as pages of JSON values. A list includes every write completed before the call. It is searched
- * outside the client's monitor, and only the rows of the page are built. Thread-safe.
+ * outside the monitor, and only the rows of the page are built. Thread-safe.
  */
 public final class Listings {
     public static final int PAGE_DEFAULT = 50;
@@ -63,19 +62,19 @@ public final class Listings {
     }
 
     private final RecipeNode node;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final boolean showsValues;
 
     public Listings(Coordination zab, boolean showsValues) {
         this.node = RecipeNode.of(zab);
-        this.client = node.client();
+        this.process = node.process();
         this.showsValues = showsValues;
     }
 
     /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
         if (list.equals("budget")) {
-            return client.read(() -> true, current -> client.callLocked(() -> Budgets.describe(node.state())));
+            return process.read(() -> true, current -> process.callLocked(() -> Budgets.describe(node.state())));
         }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
@@ -91,10 +90,12 @@ public final class Listings {
             }
             case "settings" -> entries("", new ArrayList<>()).thenApply(all -> () -> settings(all));
             case "history" ->
-                node.engine().config()
+                node.engine()
+                        .config()
                         .get(query.name)
                         .thenApply(entry -> entry.map(Entry::revision).orElse(0L))
-                        .thenCompose(current -> node.engine().config()
+                        .thenCompose(current -> node.engine()
+                                .config()
                                 .history(query.name)
                                 .thenApply(all -> () -> history(all, query.id, current)));
             default ->
@@ -109,11 +110,11 @@ public final class Listings {
 
     /** Completes with what a purge would delete, and with the position {@code seen} that the purge needs. */
     public CompletableFuture<Map<String, @Nullable Object>> preview(Purge purge, Executor threads) {
-        return client.read(() -> true, current -> node).thenApplyAsync(purge::preview, threads);
+        return process.read(() -> true, current -> node).thenApplyAsync(purge::preview, threads);
     }
 
     private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
-        return client.read(() -> true, current -> rows);
+        return process.read(() -> true, current -> rows);
     }
 
     private static Map<String, @Nullable Object> select(Stream<Row> rows, Query query) {
@@ -150,11 +151,11 @@ public final class Listings {
     }
 
     private Stream<Row> jobs() {
-        return stream(client.callLocked(node.parts().jobs()::jobs))
+        return stream(process.callLocked(node.parts().jobs()::jobs))
                 .map(job -> new Row(
                         job.key(),
                         job.key() + "\n" + job.value().past().failure(),
-                        () -> client.callLocked(() ->
+                        () -> process.callLocked(() ->
                                         Optional.ofNullable(node.parts().jobs().status(job.key())))
                                 .map(this::jobWithOwner)
                                 .orElse(null)));
@@ -164,7 +165,7 @@ public final class Listings {
         Map<String, @Nullable Object> row = job(job);
         row.put(
                 "application",
-                client.callLocked(() -> node.parts().jobs().ownerOf(job.name()).name()));
+                process.callLocked(() -> node.parts().jobs().ownerOf(job.name()).name()));
         return row;
     }
 
@@ -212,7 +213,7 @@ public final class Listings {
     }
 
     private Stream<Row> namespaces() {
-        return client.callLocked(() -> Map.copyOf(node.state().usage().all())).entrySet().stream()
+        return process.callLocked(() -> Map.copyOf(node.state().usage().all())).entrySet().stream()
                 .map(used -> new Row(
                         descending(used.getValue(), used.getKey()),
                         used.getKey(),
@@ -257,7 +258,8 @@ public final class Listings {
 
     /** An id selects a message of the list {@code messages} even if it has died. */
     private Stream<Row> messages(Query query, boolean dead) {
-        MessageTables view = client.callLocked(() -> MessageTables.of(node.parts().queues()));
+        MessageTables view =
+                process.callLocked(() -> MessageTables.of(node.parts().queues()));
         return stream(view.messages())
                 .filter(row -> row.value().queue().equals(query.name) && (query.id == 0 || query.id == row.key()))
                 .filter(row -> row.value().status() == Message.Status.DEAD ? dead || query.id != 0 : !dead)
@@ -294,7 +296,8 @@ public final class Listings {
     private Stream<Row> holds() {
         Map<String, Integer> waiters = new HashMap<>();
         List<Row> rows = new ArrayList<>();
-        for (PersistentMap.Node<ClaimId, LockState.Request> row : client.callLocked(node.parts().locks()::requests)) {
+        for (PersistentMap.Node<ClaimId, LockState.Request> row :
+                process.callLocked(node.parts().locks()::requests)) {
             LockState.Request request = row.value();
             if (request.token() == 0) {
                 waiters.merge(request.name(), 1, Integer::sum);
@@ -309,7 +312,7 @@ public final class Listings {
     }
 
     private @Nullable Map<String, @Nullable Object> hold(ClaimId claim, int waiters) {
-        synchronized (client) {
+        synchronized (process) {
             LockState.Request request = node.parts().locks().request(claim);
             if (request == null) {
                 return null;

@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.BudgetCommand;
 import static io.zab.recipes.internal.node.console.Audit.cause;
 
 import io.zab.Codec;
@@ -12,8 +10,9 @@ import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.lock.Holder;
@@ -38,13 +37,13 @@ public final class Operations {
     public static final String LOCK_MARKERS = ".locks/";
 
     private final RecipeNode node;
-private final Engine engine;
+    private final Engine engine;
     private final ConfigStore config;
     private final String actor;
 
     public Operations(Coordination zab, String actor) {
         this.node = RecipeNode.of(zab);
-this.engine = node.engine();
+        this.engine = node.engine();
         this.config = engine.config();
         this.actor = actor;
     }
@@ -94,7 +93,7 @@ this.engine = node.engine();
         return logged(
                 quota ? "set quota " + size + " of namespace" : "set budget",
                 quota ? name : size,
-                engine.client().submit(null, command, done -> true));
+                engine.process().submit(null, command, done -> true));
     }
 
     private static long required(long seen, String what) {

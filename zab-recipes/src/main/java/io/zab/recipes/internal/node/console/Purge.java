@@ -1,14 +1,12 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.OutcomeUnknownException;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.state.Deletions;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.Inventory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,9 +49,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
                 .orElseThrow(() -> new RefusedException(
                         RefusedException.INVALID,
                         "The kind is " + Checks.quote(kind) + ". Use one of "
-                                + CATEGORIES.stream()
-                                        .map(Category::label)
-                                        .toList()));
+                                + CATEGORIES.stream().map(Category::label).toList()));
         if (name.isEmpty() == prefix.isEmpty()) {
             throw new RefusedException(
                     RefusedException.INVALID, "Give either a name or a prefix. It must not be empty");
@@ -71,7 +67,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
 
     /** Describes what {@link #run} would delete now. */
     public Map<String, @Nullable Object> preview(RecipeNode node) {
-        long seen = node.client().callLocked(node.state()::zxid);
+        long seen = node.process().callLocked(node.state()::zxid);
         long count = 0;
         long bytes = 0;
         long inUse = 0;
@@ -99,7 +95,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
      * so the renewals of sessions never wait behind more.
      */
     public CompletableFuture<Long> run(RecipeNode node, long seen) {
-        return node.client().read(() -> true, current -> true).thenCompose(current -> {
+        return node.process().read(() -> true, current -> true).thenCompose(current -> {
             Run run = new Run(
                     node,
                     category,
@@ -127,9 +123,10 @@ public record Purge(Category category, String name, boolean isPrefix) {
                 return;
             }
             byte[] record = Records.encode(new DeleteBatch(category, nextBatch()));
-            var unused = node.client().operation(
-                            completion -> node.client().proposeWithPriority(record, completion), Long.class::cast)
-                    .thenAcceptAsync(count -> proceed(deleted + count), node.client().host()::dispatch)
+            var unused = node.process()
+                    .operation(completion -> node.process().proposeWithPriority(record, completion), Long.class::cast)
+                    .thenAcceptAsync(
+                            count -> proceed(deleted + count), node.process().host()::dispatch)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             result.completeExceptionally(deleted == 0 ? failure : stopped(deleted, failure));
@@ -148,7 +145,7 @@ public record Purge(Category category, String name, boolean isPrefix) {
             List<DeleteBatch.Target> batch = new ArrayList<>();
             long free = Math.min(
                             RECORD_BYTES_MAX,
-                            node.client().settings().payloadBytesMax().getAsInt())
+                            node.process().settings().payloadBytesMax().getAsInt())
                     - OVERHEAD_BYTES;
             long freed = 0;
             do {

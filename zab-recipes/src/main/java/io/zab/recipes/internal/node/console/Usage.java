@@ -1,8 +1,7 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.Inventory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +20,7 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
     private static final int NAMES_MAX = 200;
     private static final int GROUPS_MAX = 2_000;
 
-    /** Lists the users whose names start with a prefix. It scans outside the client's monitor, in bounded memory. */
+    /** Lists the users whose names start with a prefix. It scans outside the monitor, in bounded memory. */
     public static List<Usage> under(RecipeNode node, String prefix) {
         List<Usage> all = new ArrayList<>();
         int from = prefix.length();
@@ -59,8 +58,9 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
     }
 
     static Stream<Inventory.Item> items(RecipeNode node, Category category) {
-        return node.client().callLocked(
-                () -> node.state().deletions().inventory(category).items().get());
+        return node.process()
+                .callLocked(() ->
+                        node.state().deletions().inventory(category).items().get());
     }
 
     /** Skips the namespace, and the letters that follow it. */

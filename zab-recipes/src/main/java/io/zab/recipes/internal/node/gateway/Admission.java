@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.format.Frames;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.internal.format.Frame;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.Frames;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.Clients;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admission {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
 
     private static final int WEIGHT_MAX = 2048;
     private static final int WEIGHT_PER_TOKEN_MAX = WEIGHT_MAX / 2;
@@ -47,7 +45,7 @@ public final class Admission {
         int weight;
     }
 
-    private final RecipeClient process;
+    private final RecipeProcess process;
     private final SharedMemory queuedMemory;
     private final Map<Rights, Share> shares = new LinkedHashMap<>();
     private final Set<Share> turns = new LinkedHashSet<>();
@@ -56,11 +54,10 @@ public final class Admission {
     private int controlInFlight;
     private int weight;
 
-    Admission(RecipeClient process) {
+    Admission(RecipeProcess process) {
         this.process = process;
         this.queuedMemory = new SharedMemory(process.host().heapBytes() / 8);
     }
-
 
     /** Returns null if the token has all the connections that it may have. */
     @Nullable

@@ -1,48 +1,33 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.format.command.SessionCommand;
-import io.zab.recipes.internal.format.command.CounterCommand;
-import io.zab.recipes.internal.format.command.LockCommand;
-import io.zab.recipes.internal.format.command.LatchCommand;
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.command.NamedWorkerCommand;
-import io.zab.recipes.internal.format.command.BarrierCommand;
-import io.zab.recipes.internal.format.command.AnnounceOrigin;
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
-import io.zab.recipes.internal.format.command.FailWithFrames;
-import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.format.Frames;
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
-import io.zab.recipes.internal.format.command.DeliveryCommand;
 import static io.zab.MountHost.Lane.CONTROL;
 import static io.zab.MountHost.Lane.DIRECT;
 import static io.zab.MountHost.Lane.PRIORITY;
 
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.AnnounceOrigin;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.LatchCommand;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
-import io.zab.recipes.internal.remote.ClientSettings;
-import io.zab.recipes.internal.state.Instances;
-import io.zab.recipes.internal.state.NameOrigins;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.barrier.BarrierState;
-import io.zab.recipes.internal.state.counter.CounterState;
-import io.zab.recipes.internal.state.job.UnlaunchedRuns;
-import io.zab.recipes.internal.state.latch.LatchState;
-import io.zab.recipes.internal.state.lock.LockExtension;
-import io.zab.recipes.internal.state.lock.LockState;
-import io.zab.recipes.internal.state.queue.DeliveryLimits;
-import io.zab.recipes.internal.state.queue.MessageHistory;
-import io.zab.recipes.internal.state.queue.TimedOffers;
-import io.zab.recipes.internal.state.work.WorkExtension;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -149,7 +134,6 @@ public final class CommandRules {
     static Rule of(Object command) {
         return RULES.getOrDefault(command.getClass(), NO_RULE);
     }
-
 
     private static @Nullable Refusal checkDescription(InstanceCommand.Describe describe, Rights rights) {
         return describe.rejections().stream()

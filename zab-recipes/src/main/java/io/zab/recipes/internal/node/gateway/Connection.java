@@ -1,11 +1,5 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.SessionCommand;
-import io.zab.recipes.internal.format.command.ClientCommand;
-import io.zab.recipes.internal.format.Peers;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
@@ -17,14 +11,18 @@ import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.Sessions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -69,7 +67,7 @@ final class Connection implements Gateway.Accepted {
 
     private final Gateway gateway;
     private final RecipeNode node;
-private final RecipeClient process;
+    private final RecipeProcess process;
     private final Link link;
     private volatile @Nullable Caller caller;
     private volatile boolean standby;
@@ -88,7 +86,7 @@ private final RecipeClient process;
     Connection(Gateway gateway, Link link) {
         this.gateway = gateway;
         this.node = gateway.node;
-this.process = gateway.process;
+        this.process = gateway.process;
         this.link = link;
     }
 
@@ -143,7 +141,8 @@ this.process = gateway.process;
                 }
             });
         } catch (IOException e) {
-            process.runLocked(() -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
+            process.runLocked(
+                    () -> close(Frame.Reason.MALFORMED, "a frame of " + bytes.length + " bytes is malformed"));
         }
     }
 
@@ -303,7 +302,8 @@ this.process = gateway.process;
         }
         openCommands++;
         openBytes += bytes;
-        byte[] record = Records.encode(new ClientCommand.Forward(id, generation, number, frame.acknowledged(), frame.record()));
+        byte[] record =
+                Records.encode(new ClientCommand.Forward(id, generation, number, frame.acknowledged(), frame.record()));
         caller().commands().add(new Admission.Proposal(record, rule.lane(), (result, failure) -> {
             explain(result, explained -> {
                 openCommands--;

@@ -1,16 +1,14 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.node.console.LargestUser;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Link;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.console.LargestUser;
-import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Clients;
 import java.util.LinkedHashSet;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves clients from a node. The public methods may be called by any thread, and everything else runs under the
- * monitor of the node's {@link RecipeClient}.
+ * monitor of the node's {@link RecipeProcess}.
  */
 public final class Gateway {
     /** The server's end of a link. */
@@ -47,7 +45,7 @@ public final class Gateway {
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     final RecipeNode node;
-    final RecipeClient process;
+    final RecipeProcess process;
     final Supplier<@Nullable String> clusterId;
     final Function<String, @Nullable Rights> tokens;
     final Admission admission;
@@ -70,7 +68,7 @@ public final class Gateway {
      */
     public Gateway(RecipeNode node, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
         this.node = node;
-        this.process = node.client();
+        this.process = node.process();
         this.clusterId = clusterId;
         this.tokens = tokens;
         this.admission = new Admission(process);

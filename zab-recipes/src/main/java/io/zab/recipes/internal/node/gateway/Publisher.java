@@ -1,19 +1,16 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.OwnerChange;
-import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.PrefixIndex;
-import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.config.ConfigViews;
-import io.zab.recipes.internal.state.work.WorkState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -46,7 +43,7 @@ public final class Publisher {
     public Publisher(RecipeNode node) {
         this.node = node;
         this.state = node.state();
-        this.views = node.client().views();
+        this.views = node.process().views();
     }
 
     boolean serves(int client) {
@@ -81,9 +78,8 @@ public final class Publisher {
 
     private void indexSessions(Connection connection) {
         remove(connection);
-        List<Long> ids = state.sessions().of(connection.id()).stream()
-                .map(Session::id)
-                .toList();
+        List<Long> ids =
+                state.sessions().of(connection.id()).stream().map(Session::id).toList();
         ids.forEach(session -> bySession.put(session, connection));
         byClient.put(connection.id(), new Served(connection, ids));
     }

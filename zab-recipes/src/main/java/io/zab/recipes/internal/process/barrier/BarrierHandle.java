@@ -1,29 +1,28 @@
 package io.zab.recipes.internal.process.barrier;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.recipes.Limits;
 import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.command.BarrierCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Wait;
-import io.zab.recipes.internal.state.barrier.BarrierState;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** One barrier. Any thread. */
 public final class BarrierHandle implements Barrier {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final String name;
     private final int parties;
 
-    public BarrierHandle(RecipeClient client, String name, int parties) {
+    public BarrierHandle(RecipeProcess process, String name, int parties) {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of parties", parties, 1, Limits.PARTIES)));
-        this.client = client;
+        this.process = process;
         this.name = name;
         this.parties = parties;
     }
@@ -38,7 +37,7 @@ public final class BarrierHandle implements Barrier {
         private boolean leaving;
 
         Arrival(long waitNanos) {
-            super(BarrierHandle.this.client, BarrierHandle.this.name, waitNanos);
+            super(BarrierHandle.this.process, BarrierHandle.this.name, waitNanos);
         }
 
         @Override
@@ -48,9 +47,9 @@ public final class BarrierHandle implements Barrier {
 
         @Override
         protected void check() {
-            long generation = client.views().claim(claimId()).token();
+            long generation = process.views().claim(claimId()).token();
             if (generation != 0 && decide()) {
-                client.claims().withdraw(this, Outbox.Waiter.NONE);
+                process.claims().withdraw(this, Outbox.Waiter.NONE);
                 future.decide(() -> future.complete(OptionalLong.of(generation)));
             }
         }
@@ -62,14 +61,14 @@ public final class BarrierHandle implements Barrier {
                 super.onTimeout();
             } else {
                 leaving = true;
-                client.outbox().send(Records.encode(new BarrierCommand.Leave(claimId())), Outbox.Waiter.NONE);
+                process.outbox().send(Records.encode(new BarrierCommand.Leave(claimId())), Outbox.Waiter.NONE);
             }
         }
 
         @Override
         protected void onMissing() {
             if (leaving) {
-                client.claims().forget(this);
+                process.claims().forget(this);
                 onUnavailable();
             } else {
                 super.onMissing();

@@ -1,10 +1,6 @@
 package io.zab.recipes.internal.process.config;
 
-import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.remote.SettingSubscriptions;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.Codec;
-import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
@@ -17,24 +13,20 @@ import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
 import io.zab.recipes.internal.format.command.PlainPut;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.config.ConfigView;
-import io.zab.recipes.internal.format.config.KeyHistory;
-import io.zab.recipes.internal.format.config.Version;
 import io.zab.recipes.internal.process.Lease;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.SessionHold;
 import io.zab.recipes.internal.process.SessionTask;
-import io.zab.recipes.internal.state.config.ConfigState;
-import io.zab.recipes.internal.state.config.ConfigViews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,20 +39,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration store of one process. Any thread. */
 public final class ConfigHandle implements ConfigStore {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     final KeyReads keys;
     private final Watches watches;
     private final Registrations registrations;
     private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
-    /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
+    /** Later ephemeral writes must not overtake these. Guarded by the monitor. */
     private int commitsAwaitingSession;
 
-    public ConfigHandle(RecipeClient client) {
-        this.client = client;
-        this.keys = client.views().keys();
-        this.watches = new Watches(client, keys);
-        this.registrations = new Registrations(client);
-        
+    public ConfigHandle(RecipeProcess process) {
+        this.process = process;
+        this.keys = process.views().keys();
+        this.watches = new Watches(process, keys);
+        this.registrations = new Registrations(process);
     }
 
     @Override
@@ -71,8 +62,8 @@ public final class ConfigHandle implements ConfigStore {
     @Override
     public CompletableFuture<Optional<Entry>> getLocal(String key) {
         Refusal refusal = Checks.name("key", key);
-        if (refusal != null || client.isClosed()) {
-            return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
+        if (refusal != null || process.isClosed()) {
+            return ZabFuture.failed(refusal != null ? refusal.toException() : process.closedException());
         }
         return keys.getLocal(key);
     }
@@ -93,8 +84,8 @@ public final class ConfigHandle implements ConfigStore {
     }
 
     /** See {@link KeyReads#read}. */
-<T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
-return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(query, reader);
+    <T> CompletableFuture<T> read(@Nullable Refusal refusal, Query query, Function<ConfigView, T> reader) {
+        return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(query, reader);
     }
 
     @Override
@@ -104,7 +95,7 @@ return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(que
             return ZabFuture.failed(refusal.toException());
         }
         byte[] record = PlainPut.encode(key, value);
-        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
+        return process.operation(completion -> process.proposeOrWait(record, completion), Long.class::cast);
     }
 
     @Override
@@ -121,7 +112,7 @@ return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(que
 
     @Override
     public CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision) {
-        return client.submit(
+        return process.submit(
                 Checks.name("key", key),
                 new ConfigCommand.Rollback(key, toRevision, expectedRevision),
                 Long.class::isInstance);
@@ -131,22 +122,22 @@ return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(que
         Refusal refusal = ConfigCommand.check(operations);
         if (refusal != null
                 || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
-            return client.submit(refusal, new ConfigCommand.Commit(0, operations), mapping);
+            return process.submit(refusal, new ConfigCommand.Commit(0, operations), mapping);
         }
-        return client.operation(completion -> commitInSession(operations, completion), mapping);
+        return process.operation(completion -> commitInSession(operations, completion), mapping);
     }
 
     private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {
         LongFunction<byte[]> record = session -> Records.encode(new ConfigCommand.Commit(session, operations));
         Lease lease;
-        synchronized (client) {
-            lease = commitsAwaitingSession > 0 ? null : client.session().usableLease();
+        synchronized (process) {
+            lease = commitsAwaitingSession > 0 ? null : process.session().usableLease();
             if (lease == null) {
                 commitsAwaitingSession++;
                 SessionTask.run(
-                        client,
+                        process,
                         session -> {
-                            boolean proposed = client.tryPropose(record.apply(session), completion);
+                            boolean proposed = process.tryPropose(record.apply(session), completion);
                             commitsAwaitingSession -= proposed ? 1 : 0;
                             return proposed;
                         },
@@ -157,7 +148,7 @@ return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(que
                 return;
             }
         }
-        client.proposeOrWait(record.apply(lease.session()), completion);
+        process.proposeOrWait(record.apply(lease.session()), completion);
     }
 
     @Override
@@ -200,23 +191,17 @@ return refusal != null ? ZabFuture.failed(refusal.toException()) : keys.read(que
         return setting;
     }
 
-    String fullKey(Namespace namespace, String key) { return client.fullName(namespace, key); }
-
-void reportRejection(String key, long revision, String error) {
-        client.runLocked(() -> client.description().onSettingRejected(key, revision, error));
+    String fullKey(Namespace namespace, String key) {
+        return process.fullName(namespace, key);
     }
 
-
-
+    void reportRejection(String key, long revision, String error) {
+        process.runLocked(() -> process.description().onSettingRejected(key, revision, error));
+    }
 
     boolean isSuspended() {
-        return client.host().isSuspended();
+        return process.host().isSuspended();
     }
-
-
-
-
-
 
     private final class Builder implements Txn {
         private final List<Operation> operations = new ArrayList<>();
@@ -244,7 +229,7 @@ void reportRejection(String key, long revision, String error) {
 
         @Override
         public Txn ifHeld(Hold hold) {
-            if (!(Objects.requireNonNull(hold, "hold") instanceof SessionHold own) || !own.belongsTo(client)) {
+            if (!(Objects.requireNonNull(hold, "hold") instanceof SessionHold own) || !own.belongsTo(process)) {
                 throw new IllegalArgumentException(
                         hold + " belongs to another Coordination. Use the store of the node that holds it");
             }
@@ -272,7 +257,7 @@ void reportRejection(String key, long revision, String error) {
             if (!holds.stream().allMatch(Hold::isValid)) {
                 // Fail locally: the invalid hold's release may still be queued, so the replicated state could show it
                 // as held.
-                return client.operation(completion -> completion.complete(false, null), Builder::result);
+                return process.operation(completion -> completion.complete(false, null), Builder::result);
             }
             return ConfigHandle.this.commit(List.copyOf(operations), Builder::result);
         }

@@ -1,53 +1,58 @@
 package io.zab.recipes.internal.process.config;
 
-import io.zab.recipes.internal.format.config.Version;
-import java.util.List;
+import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Query;
-import java.util.function.Function;
+import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.format.config.Version;
 import io.zab.recipes.internal.process.RecipeHost;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import io.zab.recipes.config.Entry;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import io.zab.recipes.internal.format.config.ConfigView;
 
 /** How the configuration store's handles read keys. A node reads its own store, and a client asks its server. */
 public interface KeyReads {
-/** What a watch delivers in one turn. */
-record Turn(ConfigView view, boolean reset, boolean isLatest) {}
+    /** What a watch delivers in one turn. */
+    record Turn(ConfigView view, boolean reset, boolean isLatest) {}
 
-// ---- Reads; any thread
+    // ---- Reads; any thread
 
-/** Reads linearizably. The reader runs without the monitor, on a view that has at least what the query selects. */
-<T> CompletableFuture<T> read(Query query, Function<ConfigView, T> reader);
+    /** Reads linearizably. The reader runs without the monitor, on a view that has at least what the query selects. */
+    <T> CompletableFuture<T> read(Query query, Function<ConfigView, T> reader);
 
-CompletableFuture<Optional<Entry>> getLocal(String key);
+    CompletableFuture<Optional<Entry>> getLocal(String key);
 
-// ---- Settings; any thread
+    // ---- Settings; any thread
 
-/** Keeps {@link #versions} current for as long as the setting is reachable. */
-default void follow(String key, Object setting) {}
+    /** Keeps {@link #versions} current for as long as the setting is reachable. */
+    default void follow(String key, Object setting) {}
 
-/** Returns the versions of a followed key, newest first; none if it does not exist. */
-List<Version> versions(String key);
+    /** Returns the versions of a followed key, newest first; none if it does not exist. */
+    List<Version> versions(String key);
 
-/** Returns whether {@link #versions} is at least as new as anything that a watch has delivered. */
-boolean versionsLeadWatches();
+    /** Returns whether {@link #versions} is at least as new as anything that a watch has delivered. */
+    boolean versionsLeadWatches();
 
-/** Returns whether a setting must wait for its first read even after an interrupt or an earlier failure. */
-default boolean mustAwaitFirstRead() { return false; }
+    /** Returns whether a setting must wait for its first read even after an interrupt or an earlier failure. */
+    default boolean mustAwaitFirstRead() {
+        return false;
+    }
 
-/** Returns the check to run after a setting's first read. It throws if the default would be a false answer. */
-default Runnable checkAfterFirstRead(String key) { return () -> {}; }
+    /** Returns the check to run after a setting's first read. It throws if the default would be a false answer. */
+    default Runnable checkAfterFirstRead(String key) {
+        return () -> {};
+    }
 
-// ---- Watches; the caller holds the monitor
+    // ---- Watches; the caller holds the monitor
 
-/** Returns the process's whole store; null if it has none, and a server reports the changes for each watch. */
-@Nullable ConfigView store();
+    /** Returns the process's whole store; null if it has none, and a server reports the changes for each watch. */
+    @Nullable
+    ConfigView store();
 
-/** Returns what the last record changed in {@link #store}; null if it changed no key. */
-ConfigView.@Nullable Revision lastRevision();
+    /** Returns what the last record changed in {@link #store}; null if it changed no key. */
+    ConfigView.@Nullable Revision lastRevision();
 
-/** Completes with a {@link Turn}, a {@link Refusal} or a failure. A node completes before it returns. */
-void fetchTurn(Query.Changes query, RecipeHost.Completion completion);
+    /** Completes with a {@link Turn}, a refusal or a failure. A node completes before it returns. */
+    void fetchTurn(Query.Changes query, RecipeHost.Completion completion);
 }

@@ -124,7 +124,7 @@ public final class LiveSetting<T> implements Setting<T> {
     private State<T> current() {
         State<T> known = cached;
         List<Version> stored = store.keys.versions(key);
-List<Version> versions = stored.isEmpty() ? List.of(Version.ABSENT) : stored;
+        List<Version> versions = stored.isEmpty() ? List.of(Version.ABSENT) : stored;
         Reference.reachabilityFence(this); // See SettingSubscriptions.
         if (store.isSuspended() || versions.get(0).equals(known.version())) {
             return known;

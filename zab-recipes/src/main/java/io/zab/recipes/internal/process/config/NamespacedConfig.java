@@ -15,7 +15,6 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.config.StoredEntry;
-import io.zab.recipes.internal.node.ShadowedNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,12 +24,10 @@ import java.util.concurrent.CompletableFuture;
 public final class NamespacedConfig implements ConfigStore {
     private final ConfigHandle store;
     private final Namespace namespace;
-    
 
     public NamespacedConfig(ConfigHandle store, Namespace namespace) {
         this.store = store;
         this.namespace = namespace;
-        
     }
 
     private String full(String key) {

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.process.config;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.NodeClosedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
@@ -9,11 +8,11 @@ import io.zab.recipes.config.Registration;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.ConfigCommand;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.SessionTask;
 import io.zab.recipes.internal.process.SharedResult;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.config.ConfigState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,23 +31,23 @@ final class Registrations implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Set<Key> keys = new LinkedHashSet<>();
     /** The open registrations of each key, oldest first. */
     private final Map<String, List<Key>> byKey = new TreeMap<>();
 
     private long count;
 
-    Registrations(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
+    Registrations(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     Registration add(String key, byte[] value) {
-        synchronized (client) {
-            client.requireOpen();
+        synchronized (process) {
+            process.requireOpen();
             // The random process id tells this registration from those of the peer's earlier processes.
-            Key added = new Key(client.settings().processId() + ++count, key, value);
+            Key added = new Key(process.settings().processId() + ++count, key, value);
             keys.add(added);
             byKey.computeIfAbsent(key, any -> new ArrayList<>(1)).add(added);
             added.write();
@@ -70,7 +69,7 @@ final class Registrations implements StateListener {
         private final long id;
         private final String key;
         private final byte[] value;
-        private final SharedResult<Long> registered = new SharedResult<>(client);
+        private final SharedResult<Long> registered = new SharedResult<>(process);
         /** The session of the last successful write; 0 before the first one, and -1 if it was replaced. */
         private long writtenIn;
 
@@ -88,11 +87,11 @@ final class Registrations implements StateListener {
         void write() {
             if (writing
                     || !keys.contains(this)
-                    || (isWritten() && writtenIn == client.session().id())) {
+                    || (isWritten() && writtenIn == process.session().id())) {
                 return;
             }
             writing = true;
-            SessionTask.run(client, this::propose, this::retry);
+            SessionTask.run(process, this::propose, this::retry);
         }
 
         private boolean isWritten() {
@@ -106,7 +105,7 @@ final class Registrations implements StateListener {
             }
             proposed = true;
             ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
-            return client.tryPropose(Records.encode(command), (result, failure) -> {
+            return process.tryPropose(Records.encode(command), (result, failure) -> {
                 if (result instanceof Long revision) {
                     onWritten(session, revision);
                 } else {
@@ -129,7 +128,7 @@ final class Registrations implements StateListener {
                     && (failure instanceof PayloadTooLargeException || failure instanceof IllegalArgumentException)) {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
-            } else if (!client.isClosed()) {
+            } else if (!process.isClosed()) {
                 if (failure instanceof LimitExceededException) {
                     registered.failWaiting(failure); // The waiting caller may be the one that would free the memory.
                 }
@@ -137,7 +136,7 @@ final class Registrations implements StateListener {
                     warned = true;
                     LOG.warn("Cannot register key {} yet; trying again: {}", Checks.quote(key), failure.getMessage());
                 }
-                client.scheduler().after(RETRY_NANOS, this::write);
+                process.scheduler().after(RETRY_NANOS, this::write);
             }
         }
 
@@ -149,13 +148,14 @@ final class Registrations implements StateListener {
             registered.fail(why);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
-                client.outbox().send(Records.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
+                process.outbox()
+                        .send(Records.encode(new ConfigCommand.Unregister(key, id)), failure -> restoreEarlier());
             }
         }
 
         /** This registration may have replaced an earlier one of this node, which is still open. */
         private void restoreEarlier() {
-            if (client.isClosed() || !isWritten()) {
+            if (process.isClosed() || !isWritten()) {
                 return;
             }
             byKey.getOrDefault(key, List.of()).stream()
@@ -176,7 +176,7 @@ final class Registrations implements StateListener {
 
         @Override
         public void close() {
-            synchronized (client) {
+            synchronized (process) {
                 end(new CancellationException("The registration was closed before its key was written"));
             }
         }

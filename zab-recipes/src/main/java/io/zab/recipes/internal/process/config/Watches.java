@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.process.config;
 
-import io.zab.recipes.internal.format.config.Revisions;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
@@ -8,17 +7,13 @@ import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Query;
-import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.PrefixIndex;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.config.Revisions;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.config.ChangeLog;
-import io.zab.recipes.internal.state.config.ConfigState;
-import io.zab.recipes.internal.state.config.ConfigViews;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,24 +37,24 @@ final class Watches implements StateListener {
 
     private static final long UNCHANGED = -1;
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final KeyReads keys;
     private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
     /** Every cursor has been notified of the changes under its prefix up to this zxid. */
     private volatile long checked;
 
-    Watches(RecipeClient client, KeyReads keys) {
-        this.client = client;
+    Watches(RecipeProcess process, KeyReads keys) {
+        this.process = process;
         this.keys = keys;
-        client.observe(this);
+        process.observe(this);
     }
 
     Watch add(String prefix, OptionalLong afterRevision, Watcher watcher) {
         Cursor cursor = new Cursor(
                 Objects.requireNonNull(prefix, "prefix"), afterRevision, Objects.requireNonNull(watcher, "watcher"));
-        synchronized (client) {
-            client.requireOpen();
-            client.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
+        synchronized (process) {
+            process.requireOpen();
+            process.views().follow(new Query.Prefix(prefix), cursor.onServerChange);
             cursors.add(prefix, cursor);
             if (keys.store() == null || afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
                 cursor.awaitCurrentState();
@@ -78,13 +73,13 @@ final class Watches implements StateListener {
             collectPrefixes(changed, prefixes);
             notifyCursors(prefixes);
         }
-        checked = client.views().zxid();
+        checked = process.views().zxid();
     }
 
     @Override
     public void afterRestore() {
         ConfigView view = keys.store();
-        if (view == null || checked < view.trimmedThrough() || client.host().isSuspended()) {
+        if (view == null || checked < view.trimmedThrough() || process.host().isSuspended()) {
             cursors.all().forEach(Cursor::onChange);
         } else {
             Set<String> prefixes = new LinkedHashSet<>();
@@ -94,7 +89,7 @@ final class Watches implements StateListener {
             }
             notifyCursors(prefixes);
         }
-        checked = client.views().zxid();
+        checked = process.views().zxid();
     }
 
     private void collectPrefixes(ConfigView.Revision changed, Set<String> into) {
@@ -119,7 +114,7 @@ final class Watches implements StateListener {
 
         /** A client's views still have the zxid of the record before the change. */
         private final Runnable onServerChange = () -> {
-            checked = client.views().zxid();
+            checked = process.views().zxid();
             onChange();
         };
         /**
@@ -156,12 +151,12 @@ final class Watches implements StateListener {
             if (isClosed()) {
                 return;
             }
-            client.host()
-                    .readBarrier(MountHost.Lane.PRIORITY, client.settings().proposeTimeout(), (reached, failure) -> {
+            process.host()
+                    .readBarrier(MountHost.Lane.PRIORITY, process.settings().proposeTimeout(), (reached, failure) -> {
                         if (failure == null) {
                             begin();
                         } else {
-                            client.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
+                            process.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
                         }
                     });
         }
@@ -170,15 +165,15 @@ final class Watches implements StateListener {
             needsReset |= inDoubt;
             inDoubt = false;
             long seen = revision();
-ConfigView store = keys.store();
-// Waiting for a revision that the cluster has not reached would skip the changes before it.
+            ConfigView store = keys.store();
+            // Waiting for a revision that the cluster has not reached would skip the changes before it.
             needsReset = needsReset || seen > checked || (store != null && store.mayHaveLost(seen));
             changedAfter = UNCHANGED;
             proceed(!needsReset && seen == checked);
         }
 
         void onChange() {
-            inDoubt |= client.host().isSuspended();
+            inDoubt |= process.host().isSuspended();
             if (changedAfter == UNCHANGED) {
                 changedAfter = checked;
             }
@@ -205,25 +200,24 @@ ConfigView store = keys.store();
             }
             changedAfter = UNCHANGED;
             keys.fetchTurn(new Query.Changes(prefix, revision(), needsReset), (result, failure) -> {
-if (result instanceof KeyReads.Turn turn) {
-needsReset = turn.reset();
-dispatchTurn(turn.view(), turn.isLatest());
-} else if (result == null) {
-client.scheduler().after(RETRY_NANOS, () -> proceed(false));
-} else {
-close(); // The server has refused the prefix, which the subscription logs.
-}
-});
+                if (result instanceof KeyReads.Turn turn) {
+                    needsReset = turn.reset();
+                    dispatchTurn(turn.view(), turn.isLatest());
+                } else if (result == null) {
+                    process.scheduler().after(RETRY_NANOS, () -> proceed(false));
+                } else {
+                    close(); // The server has refused the prefix, which the subscription logs.
+                }
+            });
         }
 
-
         private void dispatchTurn(ConfigView view, boolean isLatest) {
-            client.host().dispatch(() -> {
+            process.host().dispatch(() -> {
                 boolean caughtUp = false;
                 try {
                     caughtUp = deliver(view) && isLatest;
                 } finally {
-                    synchronized (client) {
+                    synchronized (process) {
                         proceed(caughtUp);
                     }
                 }
@@ -313,9 +307,9 @@ close(); // The server has refused the prefix, which the subscription logs.
                 stopIdling();
                 closed = true;
             }
-            synchronized (client) {
+            synchronized (process) {
                 cursors.remove(prefix, this);
-                client.views().unfollow(new Query.Prefix(prefix), onServerChange);
+                process.views().unfollow(new Query.Prefix(prefix), onServerChange);
             }
         }
     }

@@ -3,7 +3,6 @@ package io.zab.recipes.internal.process.job;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.process.SessionHold;
-import io.zab.recipes.internal.state.job.JobState;
 import io.zab.recipes.job.JobRun;
 import java.time.Instant;
 

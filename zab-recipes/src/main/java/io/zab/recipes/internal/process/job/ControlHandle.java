@@ -1,21 +1,19 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.StatusView;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.JobRow;
 import io.zab.MountHost;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.JobCommand.Action;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.job.JobState;
-import io.zab.recipes.internal.state.job.JobViews;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobStatus;
 import java.time.Duration;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and controls one job by its name. Any thread. */
 public class ControlHandle implements JobControl {
     final Jobs jobs;
-    final RecipeClient client;
+    final RecipeProcess process;
     final Namespace namespace;
     /** The full name. */
     final String name;
@@ -36,7 +34,7 @@ public class ControlHandle implements JobControl {
     public ControlHandle(Jobs jobs, Namespace namespace, String name) {
         Checks.require(Checks.name("name", name));
         this.jobs = jobs;
-        this.client = jobs.client;
+        this.process = jobs.process;
         this.namespace = namespace;
         this.name = name;
     }
@@ -50,7 +48,7 @@ public class ControlHandle implements JobControl {
 
     @Override
     public Optional<JobStatus> localStatus() {
-        return statusIn(client.views().recent(new Query.JobInfo(name), Duration.ZERO));
+        return statusIn(process.views().recent(new Query.JobInfo(name), Duration.ZERO));
     }
 
     private Optional<JobStatus> statusIn(Answer answer) {
@@ -112,20 +110,23 @@ public class ControlHandle implements JobControl {
                         // The job may be removed before the record is applied.
                         boolean guarded = mustExist
                                 && action == Action.PAUSE
-                                && client.views().has(Feature.PAUSE_EXISTING);
+                                && process.views().has(Feature.PAUSE_EXISTING);
                         JobCommand command = new JobCommand.Control(name, guarded ? Action.PAUSE_EXISTING : action);
                         propose(Records.encode(command), completion);
                     }
                 },
-                RecipeClient::noResult);
+                RecipeProcess::noResult);
     }
 
     private void propose(byte[] record, RecipeHost.Completion completion) {
-        client.gate(Feature.JOBS).whenOpenUnlessHeld(failure -> {
+        process.gate(Feature.JOBS).whenOpenUnlessHeld(failure -> {
             if (failure == null) {
-                client.host()
+                process.host()
                         .propose(
-                                record, MountHost.Lane.DIRECT, client.settings().proposeTimeout(), completion);
+                                record,
+                                MountHost.Lane.DIRECT,
+                                process.settings().proposeTimeout(),
+                                completion);
             } else {
                 completion.complete(null, failure);
             }
@@ -158,19 +159,19 @@ public class ControlHandle implements JobControl {
     }
 
     private void fetch(Query query, RecipeHost.Completion completion, Consumer<Answer> then) {
-        client.views().fetch(query, RecipeClient.onAnswer(completion, then));
+        process.views().fetch(query, RecipeProcess.onAnswer(completion, then));
     }
 
     /** Runs the action under the monitor, once the state is current. */
     private <T> CompletableFuture<T> afterRead(StatusAction action, Function<Object, T> mapping) {
-        return client.operation(
+        return process.operation(
                 completion -> {
-                    long until = client.scheduler().now()
-                            + Checks.nanos(client.settings().proposeTimeout());
-                    client.host()
+                    long until = process.scheduler().now()
+                            + Checks.nanos(process.settings().proposeTimeout());
+                    process.host()
                             .readBarrier(
                                     MountHost.Lane.DIRECT_WAITING,
-                                    client.settings().proposeTimeout(),
+                                    process.settings().proposeTimeout(),
                                     (reached, failure) -> {
                                         if (failure == null) {
                                             jobs.afterJoins(name, until, () -> actIfOwner(action, completion));

@@ -1,13 +1,12 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.StartedOccurrences;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.process.Scope;
-import io.zab.recipes.internal.state.job.JobState;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
@@ -49,25 +48,24 @@ public final class JobHandle extends ControlHandle implements Job {
     public JobRunner run(JobTask task) {
         Objects.requireNonNull(task, "task");
         TaskThreads threads = new TaskThreads(
-                "zab-recipes-" + client.settings().self() + "-" + JobRow.named(name),
+                "zab-recipes-" + process.settings().self() + "-" + JobRow.named(name),
                 namespace.local(name),
                 task,
                 options.threadFactory().orElse(Thread::new),
-                client.host()::dispatchInternal);
+                process.host()::dispatchInternal);
         return launchWith(threads);
     }
 
     /** Like {@link #run}, without threads. */
-    public RunnerClient launchWith(TaskStarter starter) {
+    public LocalRunner launchWith(TaskStarter starter) {
         try {
-            occurrences.after(client.host().wallMillis(), StartedOccurrences.NONE);
+            occurrences.after(process.host().wallMillis(), StartedOccurrences.NONE);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "The schedule " + Checks.quote(description) + " of " + JobRow.named(name) + " is invalid: " + e,
-                    e);
+                    "The schedule " + Checks.quote(description) + " of " + JobRow.named(name) + " is invalid: " + e, e);
         }
-        RunnerClient runner = new RunnerClient(jobs, scope, name, description, occurrences, options, starter);
-        client.runLocked(() -> jobs.add(runner));
+        LocalRunner runner = new LocalRunner(jobs, scope, name, description, occurrences, options, starter);
+        process.runLocked(() -> jobs.add(runner));
         return runner;
     }
 }

@@ -1,21 +1,20 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.JobRow;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.ReleaseWaits;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.job.JobState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The job runners of one node, and what they share. All methods run under the client's monitor. */
+/** The job runners of one node, and what they share. All methods run under the monitor. */
 public final class Jobs implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -46,13 +45,13 @@ public final class Jobs implements StateListener {
 
     private record Deferred(List<Runnable> actions, Scheduler.Alarm deadline) {}
 
-    final RecipeClient client;
+    final RecipeProcess process;
     final VoterClock clock;
     final Slots slots;
     final ReleaseWaits releases;
 
-    private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
-    private final Set<RunnerClient> neverJoined = new LinkedHashSet<>();
+    private final Map<String, List<LocalRunner>> runners = new LinkedHashMap<>();
+    private final Set<LocalRunner> neverJoined = new LinkedHashSet<>();
     private final Map<String, Deferred> deferred = new LinkedHashMap<>();
     /** The jobs that belong to another application, and when to log that again. */
     private final Map<String, Long> nextConflictErrorAt = new LinkedHashMap<>();
@@ -61,32 +60,32 @@ public final class Jobs implements StateListener {
     private boolean clockLent;
     private Scheduler.@Nullable Alarm clientClockEnd;
 
-    public Jobs(RecipeClient client) {
-        this.client = client;
-        this.slots = new Slots(client.scheduler());
-        this.clock = client.views().newClock(() -> all().forEach(RunnerClient::advance));
-        client.observe(this);
-        this.releases = new ReleaseWaits(client, "run");
+    public Jobs(RecipeProcess process) {
+        this.process = process;
+        this.slots = new Slots(process.scheduler());
+        this.clock = process.views().newClock(() -> all().forEach(LocalRunner::advance));
+        process.observe(this);
+        this.releases = new ReleaseWaits(process, "run");
     }
 
     /** Returns the runners that have not left. */
-    public List<RunnerClient> all() {
+    public List<LocalRunner> all() {
         return runners.values().stream().flatMap(List::stream).toList();
     }
 
-    void add(RunnerClient runner) {
-        client.requireOpen();
+    void add(LocalRunner runner) {
+        process.requireOpen();
         runners.getOrDefault(runner.name, List.of()).stream()
-                .filter(RunnerClient::isServing)
+                .filter(LocalRunner::isServing)
                 .reduce((older, newer) -> newer)
                 .ifPresent(current -> replace(current, runner));
         runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
         neverJoined.add(runner);
         // The timer thread sends the joins of a burst together, so that they share their disk writes.
-        client.scheduler().after(0, runner::advance);
+        process.scheduler().after(0, runner::advance);
     }
 
-    void onJoined(RunnerClient runner) {
+    void onJoined(LocalRunner runner) {
         neverJoined.remove(runner);
         checkDeferredSoon(runner.name);
     }
@@ -97,7 +96,7 @@ public final class Jobs implements StateListener {
      */
     public Optional<Refusal> conflictSinceStart() {
         return neverJoined.stream()
-                .filter(RunnerClient::isServing)
+                .filter(LocalRunner::isServing)
                 .flatMap(runner -> foreignOwner(runner).stream())
                 .filter(owner -> !(owner.mayLapse() && owner.knowsSchedule()))
                 .map(View.ForeignOwner::refusal)
@@ -105,17 +104,17 @@ public final class Jobs implements StateListener {
     }
 
     Query ownerQuery(String name, String schedule) {
-        return new Query.JobOwner(name, schedule, client.application(), Optional.ofNullable(client.origin()));
+        return new Query.JobOwner(name, schedule, process.application(), Optional.ofNullable(process.origin()));
     }
 
-    Optional<View.ForeignOwner> foreignOwner(RunnerClient runner) {
-        return client.views()
+    Optional<View.ForeignOwner> foreignOwner(LocalRunner runner) {
+        return process.views()
                 .recent(ownerQuery(runner.name, runner.schedule), OWNER_AGE)
                 .first(View.ForeignOwner.class);
     }
 
     /** A job has one schedule in force and one run per occurrence, so one of two different runners would never run. */
-    private void replace(RunnerClient first, RunnerClient second) {
+    private void replace(LocalRunner first, LocalRunner second) {
         String job = JobRow.named(first.name);
         boolean sameSchedule = first.schedule.equals(second.schedule);
         if (!second.options.replaceRunner() && !(sameSchedule && first.taskClass.equals(second.taskClass))) {
@@ -123,7 +122,7 @@ public final class Jobs implements StateListener {
                     + (sameSchedule ? "another task" : "the schedule " + Checks.quote(first.schedule))
                     + ", and only one of the two would run. Use another name, or stop the first runner");
         }
-        client.scheduler().after(REPLACEMENT_NANOS, () -> {
+        process.scheduler().after(REPLACEMENT_NANOS, () -> {
             if (first.isServing() && successorsOf(first).findAny().isPresent()) {
                 LOG.error(
                         "This node has several runners of {}. The older one, with the schedule {}, no longer runs. Close it, or give the jobs different names",
@@ -134,28 +133,27 @@ public final class Jobs implements StateListener {
     }
 
     /** Returns the newer runners of the same job that take this runner's place. */
-    Stream<RunnerClient> successorsOf(RunnerClient runner) {
-        List<RunnerClient> ofJob = runners.getOrDefault(runner.name, List.of());
+    Stream<LocalRunner> successorsOf(LocalRunner runner) {
+        List<LocalRunner> ofJob = runners.getOrDefault(runner.name, List.of());
         return ofJob.stream()
                 .skip(ofJob.indexOf(runner) + 1L)
                 .filter(newer -> newer.isServing() && newer.conflict() == null);
     }
 
     /** Waits for mount version 2. A runner that was refused proposes nothing while the job has the other owner. */
-    void whenJoinable(RunnerClient runner, Outbox.Waiter waiter) {
+    void whenJoinable(LocalRunner runner, Outbox.Waiter waiter) {
         Refusal refusal = foreignOwner(runner).map(View.ForeignOwner::refusal).orElse(null);
         if (refusal != null && nextConflictErrorAt.containsKey(runner.name)) {
             waiter.done(refusal.toException());
         } else {
             if (nextConflictErrorAt.remove(runner.name) != null) {
-                LOG.info(
-                        "No other application owns {} any more, so this node will run it", JobRow.named(runner.name));
+                LOG.info("No other application owns {} any more, so this node will run it", JobRow.named(runner.name));
             }
-            client.gate(Feature.JOBS).whenOpen(waiter);
+            process.gate(Feature.JOBS).whenOpen(waiter);
         }
     }
 
-    void remove(RunnerClient runner) {
+    void remove(LocalRunner runner) {
         nextConflictErrorAt.remove(runner.name);
         runners.computeIfPresent(runner.name, (name, ofJob) -> {
             ofJob.remove(runner);
@@ -167,14 +165,14 @@ public final class Jobs implements StateListener {
     }
 
     /** Returns the voters' Unix milliseconds for another recipe; empty until they have been measured. */
-public OptionalLong readClock() {
+    public OptionalLong readClock() {
         clockLent = true;
         clock.start();
         return clock.isKnown() ? OptionalLong.of(clock.now()) : OptionalLong.empty();
     }
 
     /** Lets the measurements stop until the next {@link #readClock}. */
-public void releaseClock() {
+    public void releaseClock() {
         clockLent = false;
         stopClockIfUnused();
     }
@@ -184,7 +182,7 @@ public void releaseClock() {
         if (clientClockEnd != null) {
             clientClockEnd.cancel();
         }
-        clientClockEnd = client.scheduler().after(CLIENT_CLOCK_NANOS, () -> {
+        clientClockEnd = process.scheduler().after(CLIENT_CLOCK_NANOS, () -> {
             clientClockEnd = null;
             stopClockIfUnused();
         });
@@ -207,7 +205,7 @@ public void releaseClock() {
         if (earlier != null) {
             earlier.actions().add(action);
         } else if (awaitsJoin(name)) {
-            Scheduler.Alarm deadline = client.scheduler().at(untilNanos, () -> runDeferred(name));
+            Scheduler.Alarm deadline = process.scheduler().at(untilNanos, () -> runDeferred(name));
             deferred.put(name, new Deferred(new ArrayList<>(List.of(action)), deadline));
         } else {
             action.run();
@@ -216,12 +214,12 @@ public void releaseClock() {
 
     private boolean awaitsJoin(String name) {
         return !nextConflictErrorAt.containsKey(name)
-                && runners.getOrDefault(name, List.of()).stream().anyMatch(RunnerClient::isJoining);
+                && runners.getOrDefault(name, List.of()).stream().anyMatch(LocalRunner::isJoining);
     }
 
     void checkDeferredSoon(String name) {
         if (deferred.containsKey(name)) {
-            client.scheduler().after(0, () -> {
+            process.scheduler().after(0, () -> {
                 if (!awaitsJoin(name)) {
                     runDeferred(name);
                 }
@@ -237,15 +235,15 @@ public void releaseClock() {
         }
     }
 
-    void warnOfDelay(RunnerClient runner, Throwable cause) {
+    void warnOfDelay(LocalRunner runner, Throwable cause) {
         String name = runner.name;
         Optional<View.ForeignOwner> lapsing = foreignOwner(runner).filter(View.ForeignOwner::mayLapse);
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         if (!(cause instanceof NameConflictException)) {
             warnOfDelay(name, String.valueOf(cause.getMessage()));
         } else if (!nextConflictErrorAt.containsKey(name) && lapsing.isPresent()) {
             // The session of a killed instance outlives it, so this may be no conflict.
-            nextConflictErrorAt.put(name, now + 2 * client.settings().lease().toNanos());
+            nextConflictErrorAt.put(name, now + 2 * process.settings().lease().toNanos());
             checkDeferredSoon(name);
             LOG.info(
                     "This node stands by for {} until the sessions of application {} have ended",
@@ -260,12 +258,12 @@ public void releaseClock() {
 
     /** Thousands of jobs may have the same problem, so the node logs only one of them at a time. */
     void warnOfDelay(String name, String problem) {
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         if (now >= nextWarningAt) {
             nextWarningAt = now + WARNING_GAP_NANOS;
             LOG.warn(
                     "This {} cannot run {} yet, and keeps trying: {}",
-                    client.host().kind().noun,
+                    process.host().kind().noun,
                     JobRow.named(name),
                     problem);
         }
@@ -278,7 +276,7 @@ public void releaseClock() {
 
     @Override
     public void onClose(NodeClosedException closed) {
-        all().forEach(RunnerClient::onNodeClosed);
+        all().forEach(LocalRunner::onNodeClosed);
         List.copyOf(deferred.keySet()).forEach(this::runDeferred);
 
         clock.stop();

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Computes which occurrence of a job is to start. It calls the application's {@link Schedule}, so the caller must not
- * hold the client's monitor. The number of those calls hardly depends on how many occurrences were missed.
+ * hold the monitor. The number of those calls hardly depends on how many occurrences were missed.
  */
 final class Occurrences {
     /**

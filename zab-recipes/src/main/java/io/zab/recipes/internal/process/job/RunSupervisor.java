@@ -1,23 +1,20 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.Peers;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.SessionHold;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.job.JobState;
-import io.zab.recipes.internal.state.job.UnlaunchedRuns;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobStatus.Outcome;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Executes the runs that one runner wins. It revokes a run at its maximum run time or after a forced release, and
- * abandons a task that then ignores its interrupt. Unless a method says otherwise, it runs under the client's monitor.
+ * abandons a task that then ignores its interrupt. Unless a method says otherwise, it runs under the monitor.
  */
 final class RunSupervisor {
     /** How long an interrupted task has to return. */
@@ -45,7 +42,7 @@ final class RunSupervisor {
         void onRunEnd(ActiveRun run, @Nullable Outcome outcome, String failure);
     }
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final String name;
     private final JobOptions options;
     private final TaskStarter starter;
@@ -69,7 +66,7 @@ final class RunSupervisor {
             TaskStarter starter,
             EndListener listener,
             Runnable onAbandonedTaskEnd) {
-        this.client = jobs.client;
+        this.process = jobs.process;
         this.name = name;
         this.options = options;
         this.starter = starter;
@@ -131,18 +128,18 @@ final class RunSupervisor {
     }
 
     private boolean canGiveBack() {
-        return client.isActive(Feature.UNLAUNCHED_RUNS);
+        return process.isActive(Feature.UNLAUNCHED_RUNS);
     }
 
     void giveBack(ClaimId runner, long fromToken, long toToken, Outbox.Waiter waiter) {
         byte[] record = Records.encode(new UnlaunchedRunCommand.GiveBack(name, runner, fromToken, toToken));
-        if (client.isClosed()) {
+        if (process.isClosed()) {
             // The outbox has stopped, but a closing node still accepts proposals.
-            client.host()
-                    .propose(record, MountHost.Lane.PRIORITY, client.settings().lease(), (result, failure) -> {});
+            process.host()
+                    .propose(record, MountHost.Lane.PRIORITY, process.settings().lease(), (result, failure) -> {});
             waiter.done(null);
         } else {
-            client.outbox().send(record, waiter);
+            process.outbox().send(record, waiter);
         }
     }
 
@@ -156,26 +153,26 @@ final class RunSupervisor {
 
     private void begin(JobRow.Run row, Lease lease, boolean revokedAlready) {
         lastToken = row.token();
-        SessionHold hold = new SessionHold(client, lease, row.runner(), 0, row.token(), waiter -> waiter.done(null));
+        SessionHold hold = new SessionHold(process, lease, row.runner(), 0, row.token(), waiter -> waiter.done(null));
         ActiveRun run = new ActiveRun(name, row, lease, hold);
         active = run;
         revoked = false;
         deadline = Long.MAX_VALUE;
         options.maxRunTime().ifPresent(limit -> {
-            deadline = client.scheduler().now() + limit.toNanos();
+            deadline = process.scheduler().now() + limit.toNanos();
             hold.expireAt(deadline);
-            alarm = client.scheduler()
+            alarm = process.scheduler()
                     .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
         });
         if (revokedAlready) {
             hold.lose();
         }
-        client.beginManagedTask();
+        process.beginManagedTask();
         starter.launch(run, thrown -> {
             try {
                 onTaskEnd(run, thrown);
             } catch (OutOfMemoryError e) {
-                client.host().fail(e); // Otherwise the run might never end.
+                process.host().fail(e); // Otherwise the run might never end.
             }
         });
     }
@@ -188,7 +185,7 @@ final class RunSupervisor {
         revoked = true;
         run.hold().lose();
         cancelAlarm();
-        alarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
+        alarm = process.scheduler().after(GIVE_UP_NANOS, () -> {
             LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
             abandonedTasks++;
             end(run, "", true);
@@ -214,7 +211,7 @@ final class RunSupervisor {
                 LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
             }
         } finally {
-            client.runLocked(() -> {
+            process.runLocked(() -> {
                 if (run.equals(active)) {
                     end(run, failure, launched);
                 } else {
@@ -228,9 +225,9 @@ final class RunSupervisor {
     private void end(ActiveRun run, String failure, boolean launched) {
         active = null;
         cancelAlarm();
-        client.endManagedTask();
+        process.endManagedTask();
         Outcome outcome = failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
-        if (revoked || client.scheduler().now() >= deadline) {
+        if (revoked || process.scheduler().now() >= deadline) {
             run.hold().lose();
             outcome = Outcome.INTERRUPTED;
         }

@@ -13,15 +13,15 @@ final class Slots {
     static final int COUNT = 256;
 
     private final Scheduler scheduler;
-    private final Set<RunnerClient> holders = new HashSet<>();
-    private final Set<RunnerClient> waiters = new LinkedHashSet<>();
+    private final Set<LocalRunner> holders = new HashSet<>();
+    private final Set<LocalRunner> waiters = new LinkedHashSet<>();
 
     Slots(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     /** Returns whether the runner has a slot. If not, it is advanced once it has one. */
-    boolean acquire(RunnerClient runner) {
+    boolean acquire(LocalRunner runner) {
         if (holders.size() < COUNT) {
             holders.add(runner);
         } else if (!holders.contains(runner)) {
@@ -30,22 +30,22 @@ final class Slots {
         return holders.contains(runner);
     }
 
-    void release(RunnerClient runner) {
+    void release(LocalRunner runner) {
         if (holders.remove(runner) && !waiters.isEmpty()) {
-            RunnerClient next = waiters.iterator().next();
+            LocalRunner next = waiters.iterator().next();
             waiters.remove(next);
             holders.add(next);
             scheduler.after(0, next::advance);
         }
     }
 
-    void releaseIf(boolean idle, RunnerClient runner) {
+    void releaseIf(boolean idle, LocalRunner runner) {
         if (idle) {
             release(runner);
         }
     }
 
-    void forget(RunnerClient runner) {
+    void forget(LocalRunner runner) {
         waiters.remove(runner);
         release(runner);
     }

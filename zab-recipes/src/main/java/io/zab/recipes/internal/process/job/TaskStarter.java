@@ -19,13 +19,13 @@ public interface TaskStarter {
     }
 
     /**
-     * Begins a run and returns at once. The caller holds the client's monitor.
+     * Begins a run and returns at once. The caller holds the monitor.
      *
      * @param onEnd to be called once, by any thread, with the task's exception, a {@link NotLaunchedException} or null
      */
     void launch(JobRun run, Consumer<@Nullable Throwable> onEnd);
 
-    /** Asks the latest run to stop. The caller holds the client's monitor. */
+    /** Asks the latest run to stop. The caller holds the monitor. */
     void interrupt();
 
     /** Returns the class that tells this task's code from that of other tasks. */

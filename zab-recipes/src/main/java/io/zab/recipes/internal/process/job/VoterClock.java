@@ -1,22 +1,10 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.MountHost;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
-import io.zab.recipes.internal.format.Query;
-import io.zab.recipes.internal.format.command.JobCommand;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
-import io.zab.recipes.internal.state.job.JobState;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * clocks has no effect, even if it includes the leader's and this node's own.
  *
  * <p>A subclass measures that time, and this class carries the result forward on the monotonic clock. A report is older than
- * its arrival, so a delay can make the result late but not early. All methods run under the process's monitor.
+ * its arrival, so a delay can make the result late but not early. All methods run under the monitor.
  */
 public abstract class VoterClock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -45,17 +33,16 @@ public abstract class VoterClock {
     /** An offset is a wall-clock time minus this node's monotonic time. The true one is at most {@code delay} more. */
     public record Sample(long offset, long delay) {}
 
-
-    protected final RecipeClient client;
+    protected final RecipeProcess process;
     private final Runnable onChange;
     private Scheduler.@Nullable Alarm watch;
     private boolean known;
     private long offset;
 
-/** The id of the measurement in progress, or null. */
-private @Nullable Long round;
+    /** The id of the measurement in progress, or null. */
+    private @Nullable Long round;
 
-private long rounds;
+    private long rounds;
     /** The offset of {@link #now} at the last call of {@link #onChange}. */
     private long announcedOffset;
 
@@ -66,8 +53,8 @@ private long rounds;
     private boolean warned;
 
     /** @param onChange called after the first measurement, and after each that changes the time */
-    protected VoterClock(RecipeClient client, Runnable onChange) {
-        this.client = client;
+    protected VoterClock(RecipeProcess process, Runnable onChange) {
+        this.process = process;
         this.onChange = onChange;
     }
 
@@ -78,7 +65,7 @@ private long rounds;
     /** Returns Unix milliseconds. It is this node's own clock if that is right, so that tasks see no early start. */
     long now() {
         long measured = measured();
-        long own = client.host().wallMillis();
+        long own = process.host().wallMillis();
         return bounded(Math.abs(own - measured) <= TOLERANCE_MILLIS ? own : measured);
     }
 
@@ -91,14 +78,14 @@ private long rounds;
     }
 
     protected final long steadyMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(client.scheduler().now());
+        return TimeUnit.NANOSECONDS.toMillis(process.scheduler().now());
     }
 
     /** Begins to measure, unless it does so already. Version 2 of the mount must be active. */
     void start() {
         if (watch == null) {
-            ownOffset = client.host().wallMillis() - steadyMillis();
-            watch = client.scheduler().after(WATCH_NANOS, this::watch);
+            ownOffset = process.host().wallMillis() - steadyMillis();
+            watch = process.scheduler().after(WATCH_NANOS, this::watch);
             measure();
         }
     }
@@ -118,8 +105,8 @@ private long rounds;
     }
 
     private void watch() {
-        watch = client.scheduler().after(WATCH_NANOS, this::watch);
-        long own = client.host().wallMillis() - steadyMillis();
+        watch = process.scheduler().after(WATCH_NANOS, this::watch);
+        long own = process.host().wallMillis() - steadyMillis();
         if (round == null && Math.abs(own - ownOffset) > TOLERANCE_MILLIS) {
             ownOffset = own;
             measure();
@@ -129,22 +116,20 @@ private long rounds;
     }
 
     private void measure() {
-round = client.settings().processId() + ++rounds;
-begin(round);
-}
+        round = process.settings().processId() + ++rounds;
+        begin(round);
+    }
 
-/** Begins a measurement, which ends with {@link #adopt} unless the clock stops. */
-protected abstract void begin(long id);
+    /** Begins a measurement, which ends with {@link #adopt} unless the clock stops. */
+    protected abstract void begin(long id);
 
-protected final boolean isMeasuring(long id) { return round != null && round == id; }
+    protected final boolean isMeasuring(long id) {
+        return round != null && round == id;
+    }
 
-protected void afterRecord() {}
+    protected void afterRecord() {}
 
-
-
-
-
-    protected final void adopt( List<Sample> samples, int majority) {
+    protected final void adopt(List<Sample> samples, int majority) {
         // If a majority of the clocks is right, the true time lies between these bounds.
         long earliest = samples.stream().mapToLong(Sample::offset).sorted().toArray()[samples.size() - majority];
         long latest = samples.stream()
@@ -158,7 +143,7 @@ protected void afterRecord() {}
         repeatAfter = precise ? REPEAT_MAX_MILLIS : backOff;
         backOff = precise ? REPEAT_MIN_MILLIS : Math.min(REPEAT_MAX_MILLIS, 2 * backOff);
         measuredAt = steadyMillis();
-        
+
         long change = now() - measuredAt - announcedOffset;
         boolean first = !known;
         known = true;
@@ -173,7 +158,7 @@ protected void afterRecord() {}
     }
 
     private void warnIfOwnClockIsWrong() {
-        long error = client.host().wallMillis() - steadyMillis() - offset;
+        long error = process.host().wallMillis() - steadyMillis() - offset;
         boolean wrong = Math.abs(error) > WARN_MILLIS;
         if (wrong && !warned) {
             LOG.warn(
@@ -183,9 +168,4 @@ protected void afterRecord() {}
         }
         warned = wrong;
     }
-
-    
-
-
-
 }

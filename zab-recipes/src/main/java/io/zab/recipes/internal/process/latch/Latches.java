@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.process.latch;
 
-import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
@@ -10,12 +9,12 @@ import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.process.Wait;
-import io.zab.recipes.internal.state.latch.LatchState;
 import io.zab.recipes.latch.Latch;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The latch handles of one node, and its callers that wait for a latch. Waiting is local and writes nothing. */
 public final class Latches implements StateListener {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     /** By latch name; no set is empty. */
     private final Map<String, Set<Waiter>> waiters = new LinkedHashMap<>();
 
-    public Latches(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
+    public Latches(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     public Latch handle(String name, int count) {
@@ -44,7 +43,7 @@ public final class Latches implements StateListener {
 
     @Override
     public void afterRecord() {
-        String opened = client.views().openedLatch();
+        String opened = process.views().openedLatch();
         if (opened != null) {
             List.copyOf(waiters.getOrDefault(opened, Set.of())).forEach(Waiter::check);
         }
@@ -52,7 +51,7 @@ public final class Latches implements StateListener {
 
     @Override
     public void afterRestore() {
-        if (client.views().restoresAnswers()) {
+        if (process.views().restoresAnswers()) {
             allWaiters().forEach(Waiter::check);
         }
     }
@@ -77,19 +76,19 @@ public final class Latches implements StateListener {
 
         @Override
         public CompletableFuture<Void> countDown(String participant) {
-            return client.submit(
+            return process.submit(
                     Checks.name("participant", participant),
                     new LatchCommand.CountDown(name, count, participant),
-                    RecipeClient::noResult);
+                    RecipeProcess::noResult);
         }
 
         @Override
         public CompletableFuture<Boolean> await(Duration wait) {
             Waiter waiter = new Waiter(this, Checks.nanos(wait));
-            ZabFuture<Boolean> future = client.operation(
-                    ZabFuture.withdrawable(client.host().stageExecutor()), waiter::begin, Boolean.class::cast);
+            ZabFuture<Boolean> future = process.operation(
+                    ZabFuture.withdrawable(process.host().stageExecutor()), waiter::begin, Boolean.class::cast);
             future.onCompletion(() -> {
-                client.runLocked(() -> {
+                process.runLocked(() -> {
                     waiter.finish(false, null); // Frees the waiter if the caller has cancelled it.
                 });
             });
@@ -98,12 +97,12 @@ public final class Latches implements StateListener {
 
         @Override
         public CompletableFuture<Integer> remaining() {
-            return client.query(new Query.Remaining(name, count), answer -> (int) answer.amount());
+            return process.query(new Query.Remaining(name, count), answer -> (int) answer.amount());
         }
 
         @Override
         public CompletableFuture<Boolean> delete() {
-            return client.submit(null, new LatchCommand.Delete(name), Boolean.class::cast);
+            return process.submit(null, new LatchCommand.Delete(name), Boolean.class::cast);
         }
     }
 
@@ -126,13 +125,13 @@ public final class Latches implements StateListener {
         }
 
         void begin(RecipeHost.Completion begun) {
-            long deadline = client.scheduler().now() + waitNanos;
-            client.runLocked(() -> {
+            long deadline = process.scheduler().now() + waitNanos;
+            process.runLocked(() -> {
                 completion = begun;
                 waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>())
                         .add(this);
-                if (client.isClosed()) {
-                    finish(null, client.closedException());
+                if (process.isClosed()) {
+                    finish(null, process.closedException());
                 } else if (waitNanos > 0) {
                     giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
                     follow();
@@ -140,8 +139,8 @@ public final class Latches implements StateListener {
             });
             Duration timeout = waitNanos > 0
                     ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
-                    : client.settings().proposeTimeout();
-            client.views().read(query, MountHost.Lane.DIRECT_WAITING, timeout, (result, failure) -> {
+                    : process.settings().proposeTimeout();
+            process.views().read(query, MountHost.Lane.DIRECT_WAITING, timeout, (result, failure) -> {
                 if (!(result instanceof Answer answer)) {
                     finish(null, failure);
                 } else if (completion != null) {
@@ -154,7 +153,7 @@ public final class Latches implements StateListener {
 
         private void follow() {
             try {
-                client.views().follow(query, onChange);
+                process.views().follow(query, onChange);
             } catch (LimitExceededException e) {
                 finish(null, e);
             }
@@ -164,17 +163,17 @@ public final class Latches implements StateListener {
             if (alarm != null) {
                 alarm.cancel();
             }
-            alarm = client.scheduler().at(time, () -> finish(false, null));
+            alarm = process.scheduler().at(time, () -> finish(false, null));
         }
 
         void check() {
-            finishIfOpen(client.views().followed(query));
+            finishIfOpen(process.views().followed(query));
         }
 
         private void finishIfOpen(Answer remaining) {
             Refusal refusal = remaining.refusal();
-            if (client.host().isSuspended()) {
-                finish(null, RecipeClient.suspendedException());
+            if (process.host().isSuspended()) {
+                finish(null, RecipeProcess.suspendedException());
             } else if (upToDate && (refusal != null || remaining.amount() == 0)) {
                 finish(refusal != null ? refusal : true, null);
             }
@@ -186,7 +185,7 @@ public final class Latches implements StateListener {
                 return;
             }
             completion = null;
-            client.views().unfollow(query, onChange);
+            process.views().unfollow(query, onChange);
             waiters.computeIfPresent(latch.name, (name, set) -> set.remove(this) && set.isEmpty() ? null : set);
             if (alarm != null) {
                 alarm.cancel();

@@ -9,7 +9,7 @@ import io.zab.recipes.election.Candidacy;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.election.LeaderTask;
 import io.zab.recipes.internal.format.Kind;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.SessionHold;
 import io.zab.recipes.internal.process.StateListener;
 import java.util.List;
@@ -26,18 +26,18 @@ public final class Candidates implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_SECONDS = 1;
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Set<Candidate> running = ConcurrentHashMap.newKeySet();
     private int pruneAtSize;
 
-    public Candidates(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
+    public Candidates(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     Candidacy start(LockRequests requests, LeaderTask task) {
-        synchronized (client) {
-            client.requireOpen();
+        synchronized (process) {
+            process.requireOpen();
             Candidate candidate = new Candidate(requests, task);
             candidate.thread.start();
             // Pruning only when the set has doubled keeps the cost per start constant.
@@ -73,9 +73,9 @@ public final class Candidates implements StateListener {
             this.task = task;
             this.label = Kind.ELECTION.named(requests.name);
             this.thread = new Thread(
-                    this::campaign, "zab-recipes-" + client.settings().self() + "-" + label);
+                    this::campaign, "zab-recipes-" + process.settings().self() + "-" + label);
             thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((dead, failure) -> client.host().fail(failure));
+            thread.setUncaughtExceptionHandler((dead, failure) -> process.host().fail(failure));
         }
 
         private boolean isClosed() {
@@ -105,21 +105,21 @@ public final class Candidates implements StateListener {
                 LOG.warn("Cannot enter {}; trying again: {}", label, e.getMessage());
                 return false;
             }
-            synchronized (client) {
+            synchronized (process) {
                 if (isClosed() || !hold.isValid()) {
                     hold.close();
                     return true;
                 }
-                client.beginManagedTask();
+                process.beginManagedTask();
                 hold.onLoss(thread::interrupt);
             }
             try {
                 return lead(hold);
             } finally {
                 leadership = null;
-                synchronized (client) {
+                synchronized (process) {
                     hold.close();
-                    client.endManagedTask();
+                    process.endManagedTask();
                 }
                 Thread.interrupted(); // An interrupt that was meant for the task.
             }

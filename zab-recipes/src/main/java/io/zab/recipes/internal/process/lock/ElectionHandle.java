@@ -42,14 +42,14 @@ public final class ElectionHandle implements Election {
 
     @Override
     public CompletableFuture<Optional<Leader>> leader() {
-        return requests.client.query(
+        return requests.process.query(
                 new Query.LeaderOf(requests.name),
                 answer -> leaderIn(answer).map(leader -> new Leader(leader.peer(), leader.token())));
     }
 
     @Override
     public CompletableFuture<Optional<LeaderInfo>> leaderInfo() {
-        return requests.client.query(new Query.LeaderOf(requests.name), ElectionHandle::leaderIn);
+        return requests.process.query(new Query.LeaderOf(requests.name), ElectionHandle::leaderIn);
     }
 
     static Optional<LeaderInfo> leaderIn(Answer answer) {

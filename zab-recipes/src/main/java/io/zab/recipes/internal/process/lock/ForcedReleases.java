@@ -1,16 +1,14 @@
 package io.zab.recipes.internal.process.lock;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.ReleaseWaits;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.lock.LockExtension;
-import io.zab.recipes.internal.state.lock.LockState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +17,14 @@ import java.util.concurrent.CompletableFuture;
 /** One node's side of forced releases: those that it has asked for, and those that end its own holds. */
 final class ForcedReleases implements StateListener {
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Map<ClaimId, Runnable> ownHolds = new LinkedHashMap<>();
     private final ReleaseWaits waits;
 
-    ForcedReleases(RecipeClient client) {
-        this.client = client;
-        this.waits = new ReleaseWaits(client, "hold");
-        client.observe(this);
+    ForcedReleases(RecipeProcess process) {
+        this.process = process;
+        this.waits = new ReleaseWaits(process, "hold");
+        process.observe(this);
     }
 
     // ---- The holder's node
@@ -43,7 +41,7 @@ final class ForcedReleases implements StateListener {
 
     @Override
     public void afterRecord() {
-        client.views().changedClaims().forEach(this::check);
+        process.views().changedClaims().forEach(this::check);
     }
 
     @Override
@@ -53,7 +51,7 @@ final class ForcedReleases implements StateListener {
 
     private void check(ClaimId claim) {
         Runnable onRevoked = ownHolds.get(claim);
-        if (onRevoked != null && client.views().claim(claim) instanceof View.Grant grant && grant.revoked()) {
+        if (onRevoked != null && process.views().claim(claim) instanceof View.Grant grant && grant.revoked()) {
             ownHolds.remove(claim);
             onRevoked.run();
         }
@@ -64,8 +62,8 @@ final class ForcedReleases implements StateListener {
     /** The caller must not hold the monitor. */
     CompletableFuture<Boolean> release(Kind kind, String name, long token) {
         byte[] record = Records.encode(new LockCommand.Revoke(kind, name, token));
-        return client.operation(
-                completion -> client.proposeWithPriority(record, (result, failure) -> {
+        return process.operation(
+                completion -> process.proposeWithPriority(record, (result, failure) -> {
                     if (Boolean.TRUE.equals(result)) {
                         waits.await(kind.named(name), new Query.HoldExpiry(name, token), completion);
                     } else {

@@ -6,9 +6,8 @@ import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.election.LeaderWatch;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.lock.LockState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,24 +29,24 @@ final class LeaderWatches implements StateListener {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NOTHING_DELIVERED = -1;
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Map<String, Set<Watch>> byName = new LinkedHashMap<>();
     /** New watches wait for a read, so that a node which replays its log reports no former leader. */
     private final Set<Watch> starting = new LinkedHashSet<>();
 
     private boolean reading;
 
-    LeaderWatches(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
+    LeaderWatches(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     /** Any thread. */
     LeaderWatch watch(String name, Consumer<Optional<LeaderInfo>> listener) {
-        return client.callLocked(() -> {
-            client.requireOpen();
+        return process.callLocked(() -> {
+            process.requireOpen();
             Watch watch = new Watch(name, listener);
-            client.views().follow(watch.query, watch.onChange);
+            process.views().follow(watch.query, watch.onChange);
             starting.add(watch);
             if (!reading) {
                 read();
@@ -57,30 +56,30 @@ final class LeaderWatches implements StateListener {
     }
 
     private void read() {
-        reading = !starting.isEmpty() && !client.isClosed();
+        reading = !starting.isEmpty() && !process.isClosed();
         if (!reading) {
             return;
         }
         List<Watch> covered = new ArrayList<>(starting);
         // On a client, the answer to any query also follows the first answers of all earlier subscriptions.
-        client.views()
+        process.views()
                 .read(
                         covered.get(0).query,
                         MountHost.Lane.CONTROL,
-                        client.settings().proposeTimeout(),
+                        process.settings().proposeTimeout(),
                         (reached, failure) -> {
                             if (failure == null) {
                                 covered.forEach(Watch::begin);
                                 read();
                             } else {
-                                client.scheduler().after(RETRY_NANOS, this::read);
+                                process.scheduler().after(RETRY_NANOS, this::read);
                             }
                         });
     }
 
     @Override
     public void afterRecord() {
-        for (String name : client.views().changedLocks()) {
+        for (String name : process.views().changedLocks()) {
             byName.getOrDefault(name, Set.of()).forEach(Watch::wake);
         }
     }
@@ -116,11 +115,11 @@ final class LeaderWatches implements StateListener {
         }
 
         private boolean isDue() {
-            return !closed && !client.isClosed() && !starting.contains(this) && leaderToken() != delivered;
+            return !closed && !process.isClosed() && !starting.contains(this) && leaderToken() != delivered;
         }
 
         private Optional<LeaderInfo> leader() {
-            return ElectionHandle.leaderIn(client.views().followed(query));
+            return ElectionHandle.leaderIn(process.views().followed(query));
         }
 
         private long leaderToken() {
@@ -130,19 +129,19 @@ final class LeaderWatches implements StateListener {
         void wake() {
             if (!busy && isDue()) {
                 busy = true;
-                client.host().dispatch(this::deliver);
+                process.host().dispatch(this::deliver);
             }
         }
 
         private void deliver() {
             Optional<LeaderInfo> leader;
-            synchronized (client) {
+            synchronized (process) {
                 busy = isDue();
                 if (!busy) {
                     return;
                 }
-                if (client.host().isSuspended()) {
-                    client.scheduler().after(RETRY_NANOS, () -> client.host().dispatch(this::deliver));
+                if (process.host().isSuspended()) {
+                    process.scheduler().after(RETRY_NANOS, () -> process.host().dispatch(this::deliver));
                     return;
                 }
                 leader = leader();
@@ -153,7 +152,7 @@ final class LeaderWatches implements StateListener {
             } catch (Throwable t) {
                 LOG.warn("A listener of {} threw an exception; the watch continues", Kind.ELECTION.named(name), t);
             }
-            synchronized (client) {
+            synchronized (process) {
                 busy = false;
                 wake();
             }
@@ -161,9 +160,9 @@ final class LeaderWatches implements StateListener {
 
         @Override
         public void close() {
-            client.runLocked(() -> {
+            process.runLocked(() -> {
                 closed = true;
-                client.views().unfollow(query, onChange);
+                process.views().unfollow(query, onChange);
                 starting.remove(this);
                 byName.computeIfPresent(
                         name, (any, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);

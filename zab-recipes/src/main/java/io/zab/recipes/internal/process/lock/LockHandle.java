@@ -2,8 +2,7 @@ package io.zab.recipes.internal.process.lock;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.format.Kind;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.state.lock.LockState;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
 import io.zab.recipes.lock.Holder;
@@ -27,8 +26,8 @@ public final class LockHandle implements FencedLock {
 
     /** A writer asks for the whole capacity, which no number of readers can use up. */
     public static FencedReadWriteLock readWrite(
-            RecipeClient client, LockClient shared, String name, ThreadOwnedLock.Owners owners) {
-        LockRequests requests = new LockRequests(client, shared, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
+            RecipeProcess process, LocalLocks shared, String name, ThreadOwnedLock.Owners owners) {
+        LockRequests requests = new LockRequests(process, shared, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
         return new ReadWrite(new LockHandle(requests, 1, owners), new LockHandle(requests, Integer.MAX_VALUE, owners));
     }
 

@@ -1,8 +1,5 @@
 package io.zab.recipes.internal.process.lock;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
@@ -15,13 +12,14 @@ import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LockCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.BlockingCalls;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.SessionHold;
 import io.zab.recipes.internal.process.Wait;
-import io.zab.recipes.internal.state.lock.LockExtension;
-import io.zab.recipes.internal.state.lock.LockState;
 import io.zab.recipes.lock.FencedSemaphore;
 import io.zab.recipes.lock.Holder;
 import java.time.Duration;
@@ -42,22 +40,22 @@ public final class LockRequests implements FencedSemaphore {
     /** How long the code that uses a revoked or expired hold has to stop, before the node releases the hold for it. */
     private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    final RecipeClient client;
-    
+    final RecipeProcess process;
+
     final Kind kind;
     final String name;
-    final LockClient shared;
+    final LocalLocks shared;
     private final int capacity;
     private final @Nullable Duration maxHoldTime;
     private final byte @Nullable [] payload;
 
-    public LockRequests(RecipeClient client, LockClient shared, Kind kind, String name, int capacity) {
-        this(client, shared, kind, name, capacity, null, null);
+    public LockRequests(RecipeProcess process, LocalLocks shared, Kind kind, String name, int capacity) {
+        this(process, shared, kind, name, capacity, null, null);
     }
 
     private LockRequests(
-            RecipeClient client,
-            LockClient shared,
+            RecipeProcess process,
+            LocalLocks shared,
             Kind kind,
             String name,
             int capacity,
@@ -65,8 +63,8 @@ public final class LockRequests implements FencedSemaphore {
             byte @Nullable [] payload) {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of permits", capacity, 1, Integer.MAX_VALUE)));
-        this.client = client;
-        
+        this.process = process;
+
         this.kind = kind;
         this.name = name;
         this.capacity = capacity;
@@ -81,17 +79,17 @@ public final class LockRequests implements FencedSemaphore {
             throw new IllegalArgumentException("The maximum hold time of " + kind.named(name) + " is " + time
                     + ". Use 1 ms to " + Limits.DELAY.toDays() + " days");
         }
-        return new LockRequests(client, shared, kind, name, capacity, time, payload);
+        return new LockRequests(process, shared, kind, name, capacity, time, payload);
     }
 
     /** For elections only. */
     LockRequests withPayload(byte[] published) {
-        return new LockRequests(client, shared, kind, name, capacity, maxHoldTime, published);
+        return new LockRequests(process, shared, kind, name, capacity, maxHoldTime, published);
     }
 
     @Override
     public CompletableFuture<List<Holder>> holders() {
-        return client.query(
+        return process.query(
                 new Query.Holders(kind, name),
                 answer -> answer.all(View.Held.class).map(View.Held::holder).toList());
     }
@@ -122,7 +120,7 @@ public final class LockRequests implements FencedSemaphore {
     }
 
     Duration proposeTimeout() {
-        return client.settings().proposeTimeout();
+        return process.settings().proposeTimeout();
     }
 
     private <T> CompletableFuture<T> request(
@@ -144,17 +142,17 @@ public final class LockRequests implements FencedSemaphore {
         private volatile @Nullable String endedBecause;
 
         Request(int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
-            super(LockRequests.this.client, LockRequests.this.name, waitNanos, prompt);
+            super(LockRequests.this.process, LockRequests.this.name, waitNanos, prompt);
             this.permits = permits;
             this.result = result;
         }
 
         /** A request with a payload waits for version 2 of the mount. */
         CompletableFuture<T> startWhenSupported() {
-            if (payload == null || client.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
+            if (payload == null || process.gate(Feature.ELECTION_PAYLOADS).isOpen()) {
                 return start();
             }
-            client.runLocked(() -> client.gate(Feature.ELECTION_PAYLOADS).whenOpenUnlessHeld(failure -> {
+            process.runLocked(() -> process.gate(Feature.ELECTION_PAYLOADS).whenOpenUnlessHeld(failure -> {
                 if (failure != null) {
                     fail(failure);
                 } else if (!future.isDone()) {
@@ -181,20 +179,20 @@ public final class LockRequests implements FencedSemaphore {
         @Override
         protected void check() {
             ClaimId claim = claimId();
-            long token = client.views().claim(claim).token();
+            long token = process.views().claim(claim).token();
             if (token == 0 || !decide()) {
                 return;
             }
-            SessionHold granted = new SessionHold(client, lease(), claim, 0, token, waiter -> {
+            SessionHold granted = new SessionHold(process, lease(), claim, 0, token, waiter -> {
                 stopTracking(claim);
-                client.claims().forget(this);
-                client.claims().withdraw(claim, waiter);
+                process.claims().forget(this);
+                process.claims().withdraw(claim, waiter);
             });
             hold = granted;
             if (maxHoldTime != null) {
-                long until = client.scheduler().now() + maxHoldTime.toNanos();
+                long until = process.scheduler().now() + maxHoldTime.toNanos();
                 granted.expireAt(until);
-                holdAlarm = client.scheduler()
+                holdAlarm = process.scheduler()
                         .at(until, () -> end(granted, "it reached its maximum hold time of " + maxHoldTime));
             }
             shared.releases().track(claim, () -> end(granted, "it was released by force"));
@@ -224,7 +222,7 @@ public final class LockRequests implements FencedSemaphore {
                 LOG.warn("The hold of {} with token {} is lost: {}", kind.named(name), held.token(), because);
                 stopTracking(held.claim());
                 held.lose();
-                holdAlarm = client.scheduler().after(STOP_NANOS, held::close);
+                holdAlarm = process.scheduler().after(STOP_NANOS, held::close);
             }
         }
 
@@ -241,7 +239,7 @@ public final class LockRequests implements FencedSemaphore {
             if (hold == null) {
                 super.onMissing();
             } else {
-                client.claims().forget(this);
+                process.claims().forget(this);
                 end(hold, "it was released by force");
             }
         }

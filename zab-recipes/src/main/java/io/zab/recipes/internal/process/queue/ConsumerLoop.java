@@ -11,7 +11,7 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.process.Claim;
 import io.zab.recipes.internal.process.Drains;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.queue.HandlerRun.Outcome;
@@ -56,7 +56,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     final Codec<T> codec;
     final ConsumerOptions options;
     final MessageHandler<T> handler;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Consumers consumers;
     final Scope scope;
     private final int concurrency;
@@ -94,17 +94,17 @@ final class ConsumerLoop<T> implements QueueConsumer {
         this.consumers = consumers;
         this.scope = scope;
         this.queue = queue;
-        this.client = queue.client;
+        this.process = queue.process;
         this.codec = codec;
         this.concurrency = concurrency;
         this.options = Objects.requireNonNull(options, "options");
         this.handler = Objects.requireNonNull(handler, "handler");
         this.threads =
-                new HandlerThreads(client, queue.label(), options.executor().orElse(null));
+                new HandlerThreads(process, queue.label(), options.executor().orElse(null));
     }
 
     QueueConsumer start() {
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             consumers.add(this);
             advance();
         });
@@ -115,7 +115,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     /** Fills the free capacity with takes, or completes a stop. */
     private void advance() {
-        if (client.isClosed() || (stopping && runs.isEmpty() && unconfirmed == 0)) {
+        if (process.isClosed() || (stopping && runs.isEmpty() && unconfirmed == 0)) {
             finishStop();
             return;
         }
@@ -131,28 +131,28 @@ final class ConsumerLoop<T> implements QueueConsumer {
                 && unconfirmed <= concurrency) {
             Take take = new Take();
             takes.add(take);
-            client.claims().add(take);
+            process.claims().add(take);
         }
     }
 
     /** Replaces the waiting takes from an earlier mount version, which would count attempts by its rules. */
     void replaceOutdatedTakes() {
         for (Take take : List.copyOf(takes)) {
-            if (take.version < client.host().activeVersion()) {
+            if (take.version < process.host().activeVersion()) {
                 takes.remove(take);
-                client.claims().withdraw(take, confirmation());
+                process.claims().withdraw(take, confirmation());
             }
         }
     }
 
     /** Takes no further messages for a moment, so that a lasting failure does not cause a busy loop. */
     void pause(Throwable cause) {
-        if (client.isClosed()) {
+        if (process.isClosed()) {
             finishStop();
         } else if (!paused) {
             paused = true;
             warn(cause);
-            client.scheduler().after(RETRY_NANOS, this::resume);
+            process.scheduler().after(RETRY_NANOS, this::resume);
         }
     }
 
@@ -162,7 +162,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     }
 
     private void warn(Throwable cause) {
-        long now = client.scheduler().now();
+        long now = process.scheduler().now();
         // The session logs its own loss.
         if (now >= nextWarningAt && !(cause instanceof SessionLostException)) {
             nextWarningAt = now + WARNING_GAP_NANOS;
@@ -177,21 +177,21 @@ final class ConsumerLoop<T> implements QueueConsumer {
         private int version = Integer.MAX_VALUE;
 
         Take() {
-            super(ConsumerLoop.this.client);
+            super(ConsumerLoop.this.process);
         }
 
         @Override
         protected byte[] command(ClaimId claim) {
-            version = client.host().activeVersion();
+            version = process.host().activeVersion();
             return queue.consumerTake(claim, options.lease().toNanos());
         }
 
         @Override
         protected void refresh() {
-            if (run == null && client.views().claim(claimId()) instanceof View.Taken taken) {
+            if (run == null && process.views().claim(claimId()) instanceof View.Taken taken) {
                 if (queue.rejectIfExhausted(taken)) {
                     takes.remove(this);
-                    client.claims().forget(this);
+                    process.claims().forget(this);
                     advance();
                     return;
                 }
@@ -221,7 +221,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
             }
             queue.afterConflict(() -> {
                 if (takes.contains(this)) {
-                    client.claims().add(this);
+                    process.claims().add(this);
                 }
             });
         }
@@ -287,7 +287,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     /** Takes no further message. The future completes at the close timeout at the latest, but no handler is interrupted. */
     CompletableFuture<Void> drain() {
-        ZabFuture<Void> future = new ZabFuture<>(client.host().stageExecutor());
+        ZabFuture<Void> future = new ZabFuture<>(process.host().stageExecutor());
         stopFutures.add(future);
         stopTaking();
         return Drains.within(options.closeTimeout(), future);
@@ -299,7 +299,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
             Outbox.Waiter allWithdrawn = confirmation();
             List<Take> waiting = List.copyOf(takes);
             takes.clear();
-            waiting.forEach(take -> client.claims().withdraw(take, confirmation()));
+            waiting.forEach(take -> process.claims().withdraw(take, confirmation()));
             allWithdrawn.done(null);
         }
         advance();
@@ -317,9 +317,9 @@ final class ConsumerLoop<T> implements QueueConsumer {
         if (stopAlarm != null) {
             stopAlarm.cancel();
         }
-        interruptAt = client.scheduler().now() + timeout.toNanos();
-        stopAlarm = client.scheduler().at(interruptAt, () -> {
-            stopAlarm = client.scheduler().after(GRACE_NANOS, this::finishStop);
+        interruptAt = process.scheduler().now() + timeout.toNanos();
+        stopAlarm = process.scheduler().at(interruptAt, () -> {
+            stopAlarm = process.scheduler().after(GRACE_NANOS, this::finishStop);
             interruptHandlers();
         });
     }
@@ -350,8 +350,8 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     @Override
     public CompletableFuture<Void> stop() {
-        ZabFuture<Void> future = new ZabFuture<>(client.host().stageExecutor());
-        client.runLocked(() -> {
+        ZabFuture<Void> future = new ZabFuture<>(process.host().stageExecutor());
+        process.runLocked(() -> {
             stopFutures.add(future);
             if (stopped.getCount() == 0) {
                 finishStop();
@@ -364,7 +364,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     @Override
     public void close() {
-        boolean calledByHandler = client.callLocked(() -> {
+        boolean calledByHandler = process.callLocked(() -> {
             beginStop();
             return runs.stream().anyMatch(HandlerRun::isOnCurrentThread);
         });
@@ -374,13 +374,13 @@ final class ConsumerLoop<T> implements QueueConsumer {
         try {
             // The alarms normally end this wait, but they stop with the node.
             while (!stopped.await(GRACE_NANOS, TimeUnit.NANOSECONDS)) {
-                if (client.scheduler().now() > interruptAt + GRACE_NANOS) {
-                    client.runLocked(this::interruptHandlers);
+                if (process.scheduler().now() > interruptAt + GRACE_NANOS) {
+                    process.runLocked(this::interruptHandlers);
                     return;
                 }
             }
         } catch (InterruptedException e) {
-            client.runLocked(this::interruptHandlers);
+            process.runLocked(this::interruptHandlers);
             Thread.currentThread().interrupt();
         }
     }
@@ -392,7 +392,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     @Override
     public ConsumerStats stats() {
-        return client.callLocked(() -> new ConsumerStats(
+        return process.callLocked(() -> new ConsumerStats(
                 runs.size(),
                 outcomes.getOrDefault(Outcome.SUCCEEDED, 0L),
                 outcomes.getOrDefault(Outcome.FAILED, 0L),

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.process.queue;
 
 import io.zab.NodeClosedException;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.queue.QueueConsumer;
@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The consumers of one node that have not finished stopping. All methods run under the client's monitor. */
+/** The consumers of one node that have not finished stopping. All methods run under the monitor. */
 public final class Consumers implements StateListener {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
     private int version;
 
-    public Consumers(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
+    public Consumers(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     public List<QueueConsumer> in(Scope scope) {
@@ -49,21 +49,21 @@ public final class Consumers implements StateListener {
     }
 
     void add(ConsumerLoop<?> consumer) {
-        client.requireOpen();
+        process.requireOpen();
         running.add(consumer);
     }
 
     void remove(ConsumerLoop<?> consumer) {
         // A closing node fails the claims first. The consumer stays for onClose, as a handler may have no claim.
-        if (!client.isClosed()) {
+        if (!process.isClosed()) {
             running.remove(consumer);
         }
     }
 
     @Override
     public void afterRecord() {
-        if (version < client.host().activeVersion()) {
-            version = client.host().activeVersion();
+        if (version < process.host().activeVersion()) {
+            version = process.host().activeVersion();
             List.copyOf(running).forEach(ConsumerLoop::replaceOutdatedTakes);
         }
     }

@@ -1,16 +1,16 @@
 package io.zab.recipes.internal.process.queue;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.Claim;
 import io.zab.recipes.internal.process.Interrupts;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.queue.ConsumerOptions;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class HandlerRun<T> {
 
     private final ConsumerLoop<T> consumer;
     private final QueueRequests queue;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final ConsumerOptions options;
     private final Claim claim;
     private final Lease session;
@@ -69,7 +69,7 @@ final class HandlerRun<T> {
     HandlerRun(ConsumerLoop<T> consumer, Claim claim, Lease session, long id, Message message) {
         this.consumer = consumer;
         this.queue = consumer.queue;
-        this.client = queue.client;
+        this.process = queue.process;
         this.options = consumer.options;
         this.claim = claim;
         this.session = session;
@@ -85,7 +85,7 @@ final class HandlerRun<T> {
         }
         Runnable execute = () -> execute(threads, this::run);
 
-        if (limited && options.executor().isPresent() && client.host().allowsBlocking()) {
+        if (limited && options.executor().isPresent() && process.host().allowsBlocking()) {
             // A message that waits in the application's executor must not use up an attempt.
             execute(threads, this::recordBeginAndRun);
         } else if (limited) {
@@ -111,7 +111,7 @@ final class HandlerRun<T> {
     }
 
     private void watchIsolation() {
-        client.scheduler().after(ISOLATION_WARNING_NANOS, () -> {
+        process.scheduler().after(ISOLATION_WARNING_NANOS, () -> {
             if (queue.isLeased(message.taker()) && session.isValid()) {
                 LOG.warn(
                         "Message {} of {} is retried singly after crashes, and its handler has not returned. This node takes no other message of that queue meanwhile. Set a handlerTimeout to limit that",
@@ -134,7 +134,7 @@ final class HandlerRun<T> {
 
     /** Abandoned handlers may occupy all threads of the application's executor. Other consumers then get the message. */
     private void watchExecutor(Duration limit) {
-        timeout = client.scheduler().after(limit.toNanos() + ConsumerLoop.GRACE_NANOS, () -> {
+        timeout = process.scheduler().after(limit.toNanos() + ConsumerLoop.GRACE_NANOS, () -> {
             if (consumer.hasAbandoned()) {
                 stranded = true;
                 consumer.countStranded(1);
@@ -152,7 +152,7 @@ final class HandlerRun<T> {
     // ---- The lease
 
     private void scheduleExtension() {
-        extension = client.scheduler().after(options.lease().toNanos() / EXTENSIONS_PER_LEASE, this::extend);
+        extension = process.scheduler().after(options.lease().toNanos() / EXTENSIONS_PER_LEASE, this::extend);
     }
 
     private void extend() {
@@ -170,7 +170,7 @@ final class HandlerRun<T> {
     private void sendExtension(Outbox.Waiter waiter) {
         QueueCommand extend =
                 new QueueCommand.Extend(id, message.token(), options.lease().toNanos());
-        client.outbox().send(Records.encode(extend), waiter);
+        process.outbox().send(Records.encode(extend), waiter);
     }
 
     private static void cancel(Scheduler.@Nullable Alarm alarm) {
@@ -182,7 +182,7 @@ final class HandlerRun<T> {
     /** A handler that has ended the delivery itself may go on undisturbed, as long as the node runs. */
     void onDeliveryEnded() {
         cancel(extension);
-        if (decision == null || client.isClosed()) {
+        if (decision == null || process.isClosed()) {
             lost |= aborted == null;
             abort(Outcome.INTERRUPTED);
         }
@@ -201,7 +201,7 @@ final class HandlerRun<T> {
             // The handler has not seen the message, so this costs no attempt.
             finished = true;
             cancel(timeout);
-            client.claims().withdraw(claim, consumer.confirmation());
+            process.claims().withdraw(claim, consumer.confirmation());
             consumer.onFinished(this, null);
         }
     }
@@ -211,7 +211,7 @@ final class HandlerRun<T> {
     /** The wait ends at the latest with the session. */
     private void recordBeginAndRun() {
         Semaphore answered = new Semaphore(0);
-        client.runLocked(() -> {
+        process.runLocked(() -> {
             if (finished) {
                 answered.release();
                 return;
@@ -228,7 +228,7 @@ final class HandlerRun<T> {
     }
 
     private void run() {
-        if (!client.callLocked(this::begin)) {
+        if (!process.callLocked(this::begin)) {
             return;
         }
         Outcome outcome = Outcome.UNDECODABLE;
@@ -248,7 +248,7 @@ final class HandlerRun<T> {
             }
         } finally {
             Decision result = decisionFor(outcome, cause);
-            client.runLocked(() -> onHandlerEnded(result));
+            process.runLocked(() -> onHandlerEnded(result));
         }
     }
 
@@ -264,9 +264,9 @@ final class HandlerRun<T> {
             return false;
         }
         thread = Thread.currentThread();
-        client.beginManagedTask();
+        process.beginManagedTask();
         timeout = options.handlerTimeout()
-                .map(limit -> client.scheduler().after(limit.toNanos(), () -> onTimeout(limit)))
+                .map(limit -> process.scheduler().after(limit.toNanos(), () -> onTimeout(limit)))
                 .orElse(null);
         return true;
     }
@@ -274,7 +274,7 @@ final class HandlerRun<T> {
     private void onTimeout(Duration limit) {
         LOG.warn("The handler of message {} of {} has run for {}, and is interrupted", id, queue.label(), limit);
         abort(Outcome.FAILED);
-        timeout = client.scheduler().after(ConsumerLoop.GRACE_NANOS, () -> {
+        timeout = process.scheduler().after(ConsumerLoop.GRACE_NANOS, () -> {
             LOG.warn(
                     "The handler of message {} of {} ignores its interrupt. The consumer continues without it",
                     id,
@@ -303,12 +303,12 @@ final class HandlerRun<T> {
         cancel(timeout);
         // The handler's own command is repeated, because it may have failed.
         Decision result = decision != null ? decision : byDefault;
-        client.claims().forget(claim);
+        process.claims().forget(claim);
         if (queue.isLeased(message.taker())) {
-            client.outbox().send(encode(result), session.isValid() ? consumer.confirmation() : Outbox.Waiter.NONE);
+            process.outbox().send(encode(result), session.isValid() ? consumer.confirmation() : Outbox.Waiter.NONE);
         }
         consumer.onFinished(this, result.outcome());
-        client.endManagedTask();
+        process.endManagedTask();
     }
 
     private byte[] encode(Decision result) {
@@ -379,7 +379,7 @@ final class HandlerRun<T> {
         }
 
         private void decide(Decision own) {
-            client.runLocked(() -> {
+            process.runLocked(() -> {
                 if (decision == null) {
                     decision = own;
                 }

@@ -1,6 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one consumer's handlers, on its own threads or on the application's executor. Callers hold the monitor. */
 final class HandlerThreads {
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final String label;
     private final @Nullable Executor application;
     /** The consumer's concurrency bounds its size. */
     private @Nullable ExecutorService pool;
 
-    HandlerThreads(RecipeClient client, String label, @Nullable Executor application) {
-        this.client = client;
+    HandlerThreads(RecipeProcess process, String label, @Nullable Executor application) {
+        this.process = process;
         this.label = label;
         this.application = application;
     }
@@ -26,7 +26,7 @@ final class HandlerThreads {
         Executor executor = application;
         if (executor != null) {
             // The application's executor may block, or run the task directly.
-            client.host().dispatch(() -> execute(executor, task, onRejected));
+            process.host().dispatch(() -> execute(executor, task, onRejected));
             return;
         }
         if (pool == null) {
@@ -41,16 +41,16 @@ final class HandlerThreads {
                 try {
                     task.run();
                 } catch (OutOfMemoryError e) {
-                    client.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
+                    process.host().fail(e); // The task catches what the handler throws, so it could not free its slot.
                 }
             });
         } catch (RuntimeException | Error e) {
-            client.runLocked(() -> onRejected.accept(e));
+            process.runLocked(() -> onRejected.accept(e));
         }
     }
 
     private Thread newThread(Runnable body) {
-        Thread thread = new Thread(body, "zab-recipes-" + client.settings().self() + "-" + label);
+        Thread thread = new Thread(body, "zab-recipes-" + process.settings().self() + "-" + label);
         thread.setDaemon(true);
         return thread;
     }

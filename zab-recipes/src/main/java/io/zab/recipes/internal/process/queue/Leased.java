@@ -1,12 +1,12 @@
 package io.zab.recipes.internal.process.queue;
 
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.queue.Delivery;
 import java.time.Duration;
@@ -55,7 +55,7 @@ class Leased<T> implements Delivery<T> {
 
     @Override
     public boolean isValid() {
-        return session.isValid() && queue.client.callLocked(() -> queue.isLeased(take));
+        return session.isValid() && queue.process.callLocked(() -> queue.isLeased(take));
     }
 
     @Override
@@ -89,8 +89,8 @@ class Leased<T> implements Delivery<T> {
     }
 
     private CompletableFuture<Boolean> submit(byte[] record) {
-        return queue.client.operation(
-                completion -> queue.client.proposeWithPriority(record, completion), Boolean.class::cast);
+        return queue.process.operation(
+                completion -> queue.process.proposeWithPriority(record, completion), Boolean.class::cast);
     }
 
     @Override

@@ -1,29 +1,24 @@
 package io.zab.recipes.internal.process.queue;
 
-import io.zab.recipes.internal.format.Charges;
 import io.zab.MountHost;
 import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.VersionGate;
-import io.zab.recipes.internal.state.Table;
-import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
-import io.zab.recipes.internal.state.queue.QueueState;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An encoded, valid offer that has not been submitted. Any thread that does not hold the client's monitor. */
+/** An encoded, valid offer that has not been submitted. Any thread that does not hold the monitor. */
 public final class PreparedOffer {
     record Key(String value, long retentionNanos, int maxKeys) {}
 
@@ -36,14 +31,14 @@ public final class PreparedOffer {
     public record Forecast(int accepted, @Nullable Refusal refusal, boolean consumed) {}
 
     private final QueueRequests requests;
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final QueueCommand.Offer offer;
     private final @Nullable Key key;
     private final @Nullable Long timeMillis;
 
     PreparedOffer(QueueRequests requests, QueueCommand.Offer offer, @Nullable Key key, @Nullable Long timeMillis) {
         this.requests = requests;
-        this.client = requests.client;
+        this.process = requests.process;
         this.offer = offer;
         this.key = key;
         this.timeMillis = timeMillis;
@@ -60,9 +55,7 @@ public final class PreparedOffer {
 
     /** Estimates the heap that the message takes, here or in its queue. */
     public long heapBytes() {
-        return Charges.ofRow(queue())
-                + valueBytes()
-                + (key == null ? 0 : Charges.ofOfferKey(queue(), key.value()));
+        return Charges.ofRow(queue()) + valueBytes() + (key == null ? 0 : Charges.ofOfferKey(queue(), key.value()));
     }
 
     /** Submits the offer with the propose timeout. */
@@ -71,7 +64,7 @@ public final class PreparedOffer {
             return requests.offer(offer);
         }
         byte[] record = requests.encodeOffer(offer, true, key, timeMillis);
-        return client.operation(completion -> client.proposeOrWait(record, completion), Long.class::cast);
+        return process.operation(completion -> process.proposeOrWait(record, completion), Long.class::cast);
     }
 
     /**
@@ -86,46 +79,45 @@ public final class PreparedOffer {
                 ? new Bounds(
                         Integer.MAX_VALUE, Long.MAX_VALUE, requests.requested().maxAttempts())
                 : requests.offered();
-        boolean ownBounds = client.isActive(Feature.CHANGED_QUEUE_OPTIONS);
+        boolean ownBounds = process.isActive(Feature.CHANGED_QUEUE_OPTIONS);
         Bounds named = ownBounds ? bounds : requests.boundsInUse();
         if (!named.equals(bounds)) {
-            client.host().requestVersion();
+            process.host().requestVersion();
         }
         Key sent = key != null && unbounded ? new Key(key.value(), key.retentionNanos(), Integer.MAX_VALUE) : key;
-        return client.host()
+        return process.host()
                 .proposeWithoutDeadline(requests.encodeOffer(offer.with(named), ownBounds, sent, timeMillis), lane);
     }
 
     /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
     public boolean isSupported() {
         VersionGate gate = timeMillis != null
-                ? client.gate(Feature.TIMED_OFFERS)
-                : key != null ? client.gate(Feature.OFFER_KEYS) : null;
+                ? process.gate(Feature.TIMED_OFFERS)
+                : key != null ? process.gate(Feature.OFFER_KEYS) : null;
         if (gate == null || gate.isOpen()) {
             return true;
         }
-        client.host().requestVersion();
+        process.host().requestVersion();
         return false;
     }
 
     /** Returns why the offer is not supported. */
     public String describeUnsupported() {
         return "offers with a key or a time are unavailable, because "
-                + client.host().describeInactiveVersion();
+                + process.host().describeInactiveVersion();
     }
 
     /** Throws if even an empty queue would not accept the offer. */
     public void requirePossible() {
         int size = requests.encodeOffer(offer, true, key, timeMillis).length;
-        int sizeMax = client.settings().payloadBytesMax().getAsInt();
+        int sizeMax = process.settings().payloadBytesMax().getAsInt();
         if (size > sizeMax) {
             throw new PayloadTooLargeException(
                     "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
                             + ". Send a smaller message, or raise the limit on every voter");
         }
-        Checks.require(Checks.first(client.views().queues().load(queue()).refusal(), checkBounds(1, valueBytes(), 0)));
+        Checks.require(Checks.first(process.views().queues().load(queue()).refusal(), checkBounds(1, valueBytes(), 0)));
     }
-
 
     /**
      * Predicts the outcome of offers to one queue, after other messages that are ahead of them.
@@ -135,11 +127,11 @@ public final class PreparedOffer {
     public static Forecast forecast(List<PreparedOffer> offers, long messagesAhead, long bytesAhead, int weight) {
         PreparedOffer first = offers.get(0);
         first.requests.fetchInheritedBounds();
-        QueueReads queues = first.client.views().queues();
-Answer answer = queues.load(first.queue());
+        QueueReads queues = first.process.views().queues();
+        Answer answer = queues.load(first.queue());
         View.QueueLoad load =
                 answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));
-        return first.client.callLocked(() -> {
+        return first.process.callLocked(() -> {
             Set<String> known = queues.knownKeys(first.queue());
             Set<String> added = new HashSet<>();
             long messages = load.messages() + messagesAhead;
@@ -164,7 +156,6 @@ Answer answer = queues.load(first.queue());
             return new Forecast(accepted, refusal, load.consumed());
         });
     }
-
 
     private @Nullable Refusal checkBounds(long messages, long bytes, long keys) {
         Bounds bounds = requests.requested();

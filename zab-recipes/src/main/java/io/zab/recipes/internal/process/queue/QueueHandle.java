@@ -17,11 +17,9 @@ import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.Wait;
-import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
-import io.zab.recipes.internal.state.queue.QueueState;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
@@ -56,7 +54,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     static final String UNDECODABLE = "Cannot decode it: ";
     private static final Instant TIME_END = Instant.parse("+10000-01-01T00:00:00Z");
 
-    private final RecipeClient client;
+    private final RecipeProcess process;
     private final Consumers consumers;
     private final Scope scope;
     private final String name;
@@ -65,19 +63,19 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     private final int maxKeys;
 
     public QueueHandle(
-            RecipeClient client,
+            RecipeProcess process,
             Consumers consumers,
             Scope scope,
             String name,
             Codec<T> codec,
             QueueOptions options) {
         Checks.require(Checks.name("name", name));
-        this.client = client;
+        this.process = process;
         this.consumers = consumers;
         this.scope = scope;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
-        this.requests = new QueueRequests(client, name, options);
+        this.requests = new QueueRequests(process, name, options);
         this.maxKeys = options.maxKeys();
     }
 
@@ -149,7 +147,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Boolean> cancel(long id) {
-        return client.submit(null, new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
+        return process.submit(null, new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
     }
 
     @Override
@@ -170,7 +168,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
-        return client.query(
+        return process.query(
                 new Query.DeadLetters(name, afterId, max),
                 answer -> answer.all(View.Dead.class)
                         .<DeadLetter<T>>map(Dead::new)
@@ -189,20 +187,20 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<QueueStats> stats() {
-        return client.query(
+        return process.query(
                 new Query.Statistics(name),
                 answer -> answer.first(View.Statistics.class).orElseThrow().stats());
     }
 
     private CompletableFuture<Boolean> submit(QueueCommand command) {
-        return client.submit(null, command, Boolean.class::cast);
+        return process.submit(null, command, Boolean.class::cast);
     }
 
     private final class Take extends Wait<Optional<Delivery<T>>> {
         private final long leaseNanos;
 
         Take(long leaseNanos, long waitNanos) {
-            super(QueueHandle.this.client, QueueHandle.this.name, waitNanos);
+            super(QueueHandle.this.process, QueueHandle.this.name, waitNanos);
             this.leaseNanos = leaseNanos;
         }
 
@@ -223,12 +221,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         protected void check() {
             ClaimId claim = claimId();
-            if (client.views().claim(claim) instanceof View.Taken taken && decide()) {
+            if (process.views().claim(claim) instanceof View.Taken taken && decide()) {
                 long id = taken.id();
                 Message message = taken.message();
                 Lease lease = lease();
                 // From here on the message's token, not this process, tracks the delivery.
-                client.claims().forget(this);
+                process.claims().forget(this);
                 Runnable grant = () -> handOver(claim, lease, id, message);
                 if (requests.rejectIfExhausted(taken)) {
                     continueWaiting();
@@ -274,7 +272,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                         t);
                 byte[] nack = requests.nack(
                         id, message.token(), UNDECODABLE_DELAY.toNanos(), UNDECODABLE + FailureText.of(t));
-                client.runLocked(() -> client.outbox().send(nack, Outbox.Waiter.NONE));
+                process.runLocked(() -> process.outbox().send(nack, Outbox.Waiter.NONE));
                 continueWaiting();
                 return;
             }
@@ -293,7 +291,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         }
 
         private void giveBack(ClaimId claim) {
-            client.runLocked(() -> client.claims().withdraw(claim, Outbox.Waiter.NONE));
+            process.runLocked(() -> process.claims().withdraw(claim, Outbox.Waiter.NONE));
         }
 
         @Override

@@ -1,42 +1,29 @@
 package io.zab.recipes.internal.process.queue;
 
-import io.zab.MountHost;
-import io.zab.PayloadTooLargeException;
 import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import io.zab.recipes.internal.format.command.QueueCommand;
-import io.zab.recipes.internal.process.RecipeClient;
-import io.zab.recipes.internal.process.VersionGate;
-import io.zab.recipes.internal.state.Table;
-import io.zab.recipes.internal.state.queue.KeysAndAttemptLimits;
-import io.zab.recipes.internal.state.queue.QueueState;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a queue's handle reads before it proposes. No guarantee may depend on the answers. Any thread. */
 public interface QueueReads {
-/** Returns the bounds that the queue was created with; null if they are not known. */
-@Nullable Bounds createdWith(String queue);
+    /** Returns the bounds that the queue was created with; null if they are not known. */
+    @Nullable
+    Bounds createdWith(String queue);
 
-/** Returns whether this process's records may name {@link Bounds#INHERITED}, which only a client's may. */
-boolean mayInherit();
+    /** Returns whether this process's records may name {@link Bounds#INHERITED}, which only a client's may. */
+    boolean mayInherit();
 
-/** Returns the answer to {@link Query.QueueLoad}. */
-Answer load(String queue);
+    /** Returns the answer to {@link Query.QueueLoad}. */
+    Answer load(String queue);
 
-/** Returns the queue's offer keys that this process knows. The caller holds the monitor. */
-Set<String> knownKeys(String queue);
+    /** Returns the queue's offer keys that this process knows. The caller holds the monitor. */
+    Set<String> knownKeys(String queue);
 
-/** Predicts whether the queue may take more memory. The caller holds the monitor. */
-@Nullable Refusal checkMemory(String queue, long bytes, View.QueueLoad load);
+    /** Predicts whether the queue may take more memory. The caller holds the monitor. */
+    @Nullable
+    Refusal checkMemory(String queue, long bytes, View.QueueLoad load);
 }

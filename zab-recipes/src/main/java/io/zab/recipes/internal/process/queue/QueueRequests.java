@@ -1,10 +1,5 @@
 package io.zab.recipes.internal.process.queue;
 
-import java.util.Objects;
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
-import io.zab.recipes.internal.format.command.FailWithFrames;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.format.ClaimId;
@@ -12,24 +7,23 @@ import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
 import io.zab.recipes.internal.process.RecipeHost;
-import io.zab.recipes.internal.state.queue.DeliveryLimits;
-import io.zab.recipes.internal.state.queue.MessageHistory;
-import io.zab.recipes.internal.state.queue.QueueState;
-import io.zab.recipes.internal.state.queue.TimedOffers;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.queue.QueueOptions;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +44,7 @@ public final class QueueRequests {
     /** How long requests wait for version 2 before they use the queue's bounds. */
     private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-
-    final RecipeClient client;
+    final RecipeProcess process;
     final String name;
     private final Bounds bounds;
     private final boolean inherits;
@@ -64,8 +57,8 @@ public final class QueueRequests {
     private volatile boolean asking;
     private boolean warned;
 
-    QueueRequests(RecipeClient client, String name, QueueOptions options) {
-        this.client = client;
+    QueueRequests(RecipeProcess process, String name, QueueOptions options) {
+        this.process = process;
         this.name = name;
         this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
         this.inherits = options.isInherited();
@@ -79,11 +72,11 @@ public final class QueueRequests {
     }
 
     private boolean allowsOwnBounds() {
-        return activated || client.gate(Feature.CHANGED_QUEUE_OPTIONS).isOpen();
+        return activated || process.gate(Feature.CHANGED_QUEUE_OPTIONS).isOpen();
     }
 
     Bounds boundsInUse() {
-        return Objects.requireNonNullElse(client.views().queues().createdWith(name), bounds);
+        return Objects.requireNonNullElse(process.views().queues().createdWith(name), bounds);
     }
 
     /** Lets a client learn the inherited bounds. Under the monitor, it does not wait for the answer. */
@@ -91,9 +84,10 @@ public final class QueueRequests {
         var unused = requested();
     }
 
-    /** Returns whether a delivery of this process still has its lease. The caller holds the monitor. */
+    /** Returns whether a delivery of this process still has its lease. */
     boolean isLeased(ClaimId take) {
-        return client.views().hasClaim(take);
+        process.assertLocked();
+        return process.views().hasClaim(take);
     }
 
     Bounds requested() {
@@ -101,7 +95,7 @@ public final class QueueRequests {
     }
 
     private boolean inheritsRemotely() {
-        return inherits && client.views().queues().mayInherit();
+        return inherits && process.views().queues().mayInherit();
     }
 
     private byte[] inheritingTake(ClaimId claim, long leaseNanos, boolean waits, boolean byConsumer) {
@@ -121,11 +115,12 @@ public final class QueueRequests {
     }
 
     private boolean limitsDeliveries() {
-        return countsCrashes() && client.isActive(Feature.DELIVERY_LIMITS);
+        return countsCrashes() && process.isActive(Feature.DELIVERY_LIMITS);
     }
 
-    /** Returns the record of a take. The caller holds the monitor. */
+    /** Returns the record of a take. */
     byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
+        process.assertLocked();
         if (inheritsRemotely()) {
             return inheritingTake(claim, leaseNanos, waits, false);
         }
@@ -154,28 +149,30 @@ public final class QueueRequests {
         if (limitsDeliveries()) {
             return Records.encode(new DeliveryCommand.Take(take, true));
         }
-        return client.isActive(Feature.CRASH_COUNTS)
+        return process.isActive(Feature.CRASH_COUNTS)
                 ? Records.encode(new AttemptCommand.ConsumerTake(take))
                 : take(claim, leaseNanos, true);
     }
 
-    /** Records that a delivery begins, and reports whether the application may see it. The caller holds the monitor. */
+    /** Records that a delivery begins, and reports whether the application may see it. */
     void begin(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
+        process.assertLocked();
         var begin = new DeliveryCommand.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
-        client.outbox()
+        process.outbox()
                 .send(Records.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
     }
 
     /**
      * Fails a delivery that exceeds maxAttempts because an earlier take did not count its crash, as under mount version
-     * 3. Repeating that makes the message a dead letter. The caller holds the monitor.
+     * 3. Repeating that makes the message a dead letter.
      */
     boolean rejectIfExhausted(View.Taken taken) {
+        process.assertLocked();
         Message leased = taken.message();
         boolean exhausted = countsCrashes() && leased.attempts() > requested().maxAttempts() && taken.crashes() > 0;
         if (exhausted) {
             String cause = AttemptCommand.CRASHED + ", perhaps before any handler saw it";
-            client.outbox().send(nack(taken.id(), leased.token(), 0, cause), Outbox.Waiter.NONE);
+            process.outbox().send(nack(taken.id(), leased.token(), 0, cause), Outbox.Waiter.NONE);
         }
         return exhausted;
     }
@@ -183,7 +180,7 @@ public final class QueueRequests {
     /** Returns the record of a failed attempt. The cause may be empty, and is dropped before mount version 3. */
     byte[] nack(long id, long token, long delayNanos, String cause) {
         QueueCommand.Nack nack = new QueueCommand.Nack(id, token, delayNanos);
-        return !cause.isEmpty() && client.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
+        return !cause.isEmpty() && process.gate(Feature.DEAD_LETTER_CAUSES).isOpen()
                 ? Records.encode(new AttemptCommand.Fail(nack, FailureText.of(cause)))
                 : Records.encode(nack);
     }
@@ -192,10 +189,10 @@ public final class QueueRequests {
     byte[] nack(long id, long token, long delayNanos, String cause, List<String> frames) {
         if (!frames.isEmpty()
                 && !cause.isEmpty()
-                && client.gate(Feature.MESSAGE_HISTORY).isOpen()) {
+                && process.gate(Feature.MESSAGE_HISTORY).isOpen()) {
             var fail = new AttemptCommand.Fail(new QueueCommand.Nack(id, token, delayNanos), FailureText.of(cause));
             byte[] record = Records.encode(new FailWithFrames(fail, frames));
-            if (record.length <= client.settings().payloadBytesMax().getAsInt()) {
+            if (record.length <= process.settings().payloadBytesMax().getAsInt()) {
                 return record;
             }
         }
@@ -204,7 +201,7 @@ public final class QueueRequests {
 
     /** Returns the record that returns a message whose consumer was cut off. */
     byte[] lose(long id, long token) {
-        return client.gate(Feature.CRASH_COUNTS).isOpen()
+        return process.gate(Feature.CRASH_COUNTS).isOpen()
                 ? Records.encode(new AttemptCommand.Lose(id, token))
                 : nack(id, token, 0, "");
     }
@@ -234,15 +231,15 @@ public final class QueueRequests {
 
     /** Proposes an offer without a key. The caller must not hold the monitor. */
     CompletableFuture<Long> offer(QueueCommand.Offer offer) {
-        return client.operation(
+        return process.operation(
                 completion -> {
                     boolean differs = !allowsOwnBounds() && !boundsInUse().equals(bounds);
                     if (!heldBack && (differs || asking)) {
-                        client.runLocked(() -> offerLater(offer, completion));
+                        process.runLocked(() -> offerLater(offer, completion));
                         return;
                     }
                     if (differs && !asking) {
-                        client.runLocked(this::ask);
+                        process.runLocked(this::ask);
                     }
                     propose(offer, MountHost.Lane.DIRECT_WAITING, completion);
                 },
@@ -251,8 +248,8 @@ public final class QueueRequests {
 
     private void offerLater(QueueCommand.Offer offer, RecipeHost.Completion completion) {
         afterConflict(() -> {
-            if (client.isClosed()) {
-                completion.complete(null, client.closedException());
+            if (process.isClosed()) {
+                completion.complete(null, process.closedException());
             } else {
                 propose(offer, MountHost.Lane.DIRECT, completion);
             }
@@ -263,7 +260,7 @@ public final class QueueRequests {
         boolean ownBounds = allowsOwnBounds();
         byte[] record =
                 encodeOffer(ownBounds ? offer : offer.with(heldBack ? boundsInUse() : bounds), ownBounds, null, null);
-        client.host().propose(record, lane, client.settings().proposeTimeout(), (result, failure) -> {
+        process.host().propose(record, lane, process.settings().proposeTimeout(), (result, failure) -> {
             if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.OTHER_BOUNDS) {
                 offerLater(offer, completion);
             } else {
@@ -272,8 +269,9 @@ public final class QueueRequests {
         });
     }
 
-    /** Runs the action once a request can succeed although the bounds differ. The caller holds the monitor. */
+    /** Runs the action once a request can succeed although the bounds differ. */
     void afterConflict(Runnable action) {
+        process.assertLocked();
         waiting.add(action);
         if (allowsOwnBounds() || heldBack) {
             release();
@@ -287,18 +285,18 @@ public final class QueueRequests {
             return;
         }
         asking = true;
-        var alarm = client.scheduler().after(ACTIVATION_NANOS, () -> {
+        var alarm = process.scheduler().after(ACTIVATION_NANOS, () -> {
             heldBack = true;
             release();
         });
-        client.gate(Feature.CHANGED_QUEUE_OPTIONS).whenOpen(failure -> {
+        process.gate(Feature.CHANGED_QUEUE_OPTIONS).whenOpen(failure -> {
             alarm.cancel();
             onAnswer(failure);
         });
     }
 
     private void onAnswer(@Nullable RuntimeException failure) {
-        if (failure != null && !warned && !client.isClosed()) {
+        if (failure != null && !warned && !process.isClosed()) {
             warned = true;
             LOG.warn("The new options of {} do not apply yet: {}", label(), failure.getMessage());
         }

@@ -6,7 +6,7 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.process.Lease;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.SessionHold;
 import java.util.Objects;
@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ownership of one item on one worker: start, stop, release, in that order. All methods run under the client's
+ * One ownership of one item on one worker: start, stop, release, in that order. All methods run under the
  * monitor; the handler runs on the callback executor.
  */
 final class ItemRun {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
-    private final RecipeClient client;
-    private final WorkerClient worker;
+    private final RecipeProcess process;
+    private final LocalWorker worker;
     private final String item;
     private final SessionHold hold;
     private final Lease lease;
@@ -37,14 +37,14 @@ final class ItemRun {
     private boolean released;
     private long declinedToken;
 
-    ItemRun(RecipeClient client, WorkerClient worker, Lease lease, View.OwnedItem granted) {
-        this.client = client;
+    ItemRun(RecipeProcess process, LocalWorker worker, Lease lease, View.OwnedItem granted) {
+        this.process = process;
         this.worker = worker;
         this.item = granted.name();
         this.lease = lease;
         this.hold = new SessionHold(
-                client, lease, granted.owner(), granted.id(), granted.token(), this::onReleasedByHandler);
-        client.beginManagedTask();
+                process, lease, granted.owner(), granted.id(), granted.token(), this::onReleasedByHandler);
+        process.beginManagedTask();
     }
 
     /** Returns whether the item is released and no call of the handler is left, so that another run may begin. */
@@ -71,7 +71,7 @@ final class ItemRun {
         dispatch(() -> {
             boolean valid = hold.isValid();
             boolean started = valid && callStart();
-            synchronized (client) {
+            synchronized (process) {
                 calling = false;
                 if (!started) {
                     needsStop = false;
@@ -85,7 +85,7 @@ final class ItemRun {
     }
 
     private void dispatch(Runnable call) {
-        client.host().dispatch(() -> {
+        process.host().dispatch(() -> {
             worker.callingThreads.add(Thread.currentThread());
             try {
                 call.run();
@@ -119,7 +119,7 @@ final class ItemRun {
             release(false);
             return;
         }
-        stopTimeout = client.scheduler().after(worker.stopTimeout.toNanos(), this::onStopTimeout);
+        stopTimeout = process.scheduler().after(worker.stopTimeout.toNanos(), this::onStopTimeout);
         if (!calling) {
             dispatchStop();
         }
@@ -153,7 +153,7 @@ final class ItemRun {
             } catch (Throwable t) {
                 onStopped(t);
             }
-            synchronized (client) {
+            synchronized (process) {
                 calling = false;
                 reconcileIfOver();
             }
@@ -168,7 +168,7 @@ final class ItemRun {
                     Checks.quote(item),
                     failure);
         }
-        synchronized (client) {
+        synchronized (process) {
             release(false);
         }
     }
@@ -192,7 +192,7 @@ final class ItemRun {
         }
         released = true;
         hold.invalidate();
-        client.endManagedTask();
+        process.endManagedTask();
         worker.release(new WorkCommand.Release(hold.item(), hold.token(), failed), waiter);
         worker.onRunReleased();
         reconcileIfOver();

@@ -1,20 +1,17 @@
 package io.zab.recipes.internal.process.work;
 
-import io.zab.recipes.internal.format.command.NamedWorkerCommand;
-import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.NodeClosedException;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
-import io.zab.recipes.internal.node.LeaderPlanning;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.internal.state.work.WorkExtension;
-import io.zab.recipes.internal.state.work.WorkState;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
@@ -33,14 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The work group handles and the workers of one node. */
 public final class WorkGroups implements StateListener {
-    private final RecipeClient client;
-    private final Map<Long, WorkerClient> workers = new LinkedHashMap<>();
+    private final RecipeProcess process;
+    private final Map<Long, LocalWorker> workers = new LinkedHashMap<>();
     private long created;
 
-    public WorkGroups(RecipeClient client) {
-        this.client = client;
-        client.observe(this);
-        
+    public WorkGroups(RecipeProcess process) {
+        this.process = process;
+        process.observe(this);
     }
 
     static WorkCommand.Settings settings(WorkOptions options) {
@@ -59,16 +55,16 @@ public final class WorkGroups implements StateListener {
      * @param limit ends the wait earlier, unless it is null
      */
     public void drainAll(Scope scope, @Nullable Duration limit) {
-        List<WorkerClient> all = client.callLocked(() -> workers.values().stream()
+        List<LocalWorker> all = process.callLocked(() -> workers.values().stream()
                 .filter(worker -> scope.covers(worker.scope))
                 .toList());
-        long began = client.scheduler().now();
+        long began = process.scheduler().now();
         all.forEach(Worker::close);
-        for (WorkerClient worker : all) {
+        for (LocalWorker worker : all) {
             long timeout = Math.min(worker.stopTimeout.toNanos(), limit == null ? Long.MAX_VALUE : limit.toNanos());
             try {
                 if (!worker.callingThreads.contains(Thread.currentThread())) {
-                    worker.drain().get(began + timeout - client.scheduler().now(), TimeUnit.NANOSECONDS);
+                    worker.drain().get(began + timeout - process.scheduler().now(), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -80,8 +76,8 @@ public final class WorkGroups implements StateListener {
 
     @Override
     public void afterRecord() {
-        for (OwnerChange change : client.views().ownerChanges()) {
-            if (client.claims().find(change.owner()) instanceof WorkerClient worker) {
+        for (OwnerChange change : process.views().ownerChanges()) {
+            if (process.claims().find(change.owner()) instanceof LocalWorker worker) {
                 worker.reconcile(change.item());
             }
         }
@@ -108,19 +104,19 @@ public final class WorkGroups implements StateListener {
         public CompletableFuture<Void> put(String item, int weight) {
             Refusal refusal = Checks.first(
                     Checks.name("item", item), Checks.range("the weight", weight, 1, WorkCommand.WEIGHT_MAX));
-            return client.submit(
-                    refusal, new WorkCommand.Put(name, settings(options), item, weight), RecipeClient::noResult);
+            return process.submit(
+                    refusal, new WorkCommand.Put(name, settings(options), item, weight), RecipeProcess::noResult);
         }
 
         @Override
         public CompletableFuture<Void> remove(String item) {
-            return client.submit(
-                    Checks.name("item", item), new WorkCommand.Remove(name, item), RecipeClient::noResult);
+            return process.submit(
+                    Checks.name("item", item), new WorkCommand.Remove(name, item), RecipeProcess::noResult);
         }
 
         @Override
         public CompletableFuture<List<Assignment>> assignment() {
-            return client.query(
+            return process.query(
                     new Query.Assignments(name),
                     answer -> answer.all(View.Assigned.class)
                             .map(View.Assigned::assignment)
@@ -129,10 +125,10 @@ public final class WorkGroups implements StateListener {
 
         @Override
         public CompletableFuture<Void> retire(String worker) {
-            return client.submit(
+            return process.submit(
                     Checks.name("worker name", worker),
                     new NamedWorkerCommand.Retire(name, worker),
-                    RecipeClient::noResult);
+                    RecipeProcess::noResult);
         }
 
         @Override
@@ -153,19 +149,11 @@ public final class WorkGroups implements StateListener {
         private Worker add(@Nullable String workerName, int capacity, WorkHandler handler) {
             Objects.requireNonNull(handler, "handler");
             Checks.require(Checks.range("the capacity", capacity, 1, WorkCommand.WEIGHT_MAX));
-            synchronized (client) {
-                client.requireOpen();
-                long key = client.settings().processId() + ++created;
-                WorkerClient worker = new WorkerClient(
-                        client,
-                        scope,
-                        name,
-                        workerName,
-                        options,
-                        key,
-                        capacity,
-                        handler,
-                        () -> workers.remove(key));
+            synchronized (process) {
+                process.requireOpen();
+                long key = process.settings().processId() + ++created;
+                LocalWorker worker = new LocalWorker(
+                        process, scope, name, workerName, options, key, capacity, handler, () -> workers.remove(key));
                 workers.put(key, worker);
                 worker.join();
                 return worker;

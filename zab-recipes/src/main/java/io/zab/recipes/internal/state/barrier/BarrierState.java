@@ -1,16 +1,15 @@
 package io.zab.recipes.internal.state.barrier;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.BarrierCommand;
-import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
-import io.zab.Tag;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.BarrierCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;

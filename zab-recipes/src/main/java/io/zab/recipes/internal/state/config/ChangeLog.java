@@ -1,17 +1,16 @@
 package io.zab.recipes.internal.state.config;
 
-import io.zab.recipes.internal.format.config.Revisions;
 import io.zab.Codec;
 import io.zab.Snapshot;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.format.config.ConfigView.Revision;
+import io.zab.recipes.internal.format.config.Revisions;
 import io.zab.recipes.internal.state.Section;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The latest revisions, in immutable chunks. A write copies only the chunks at the two ends, and seldom changes the
@@ -31,7 +30,6 @@ public final class ChangeLog implements Section {
     private Revision[] newest = NONE;
     private long bytes;
     private long trimmedThrough;
-
 
     Revisions view() {
         return new Revisions(oldest, middle, newest);

@@ -1,15 +1,14 @@
 package io.zab.recipes.internal.state.config;
 
-import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.ConfigCommand;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
-import io.zab.recipes.internal.format.command.PlainPut;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.format.config.ConfigView.Revision;
@@ -76,8 +75,6 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     private static Version current(@Nullable KeyHistory history) {
         return history == null || !history.current().present() ? Version.ABSENT : history.current();
     }
-
-
 
     @Override
     protected Object apply(ConfigCommand command) {

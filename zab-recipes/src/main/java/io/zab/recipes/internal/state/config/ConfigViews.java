@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.state.config;
 
-import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Query;
@@ -10,8 +9,6 @@ import io.zab.recipes.internal.format.config.KeyHistory;
 import io.zab.recipes.internal.format.config.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Answers queries from a node's store. */
@@ -70,5 +67,4 @@ public final class ConfigViews {
         parts.add(0, new View.WatchPosition(row == null ? view.revision() : seen, false, row != null));
         return new Answer(parts);
     }
-
 }

@@ -1,13 +1,12 @@
 package io.zab.recipes.internal.state.counter;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.CounterCommand;
-import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
-import io.zab.Tag;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;

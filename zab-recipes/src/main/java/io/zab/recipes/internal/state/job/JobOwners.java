@@ -1,12 +1,12 @@
 package io.zab.recipes.internal.state.job;
 
-import io.zab.recipes.internal.format.JobRow;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.state.Table;
 import org.jspecify.annotations.Nullable;
 

@@ -1,26 +1,25 @@
 package io.zab.recipes.internal.state.job;
 
-import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.StatusView;
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.StartedOccurrences;
+import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
-import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Inventory;
-import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -94,8 +93,6 @@ public final class JobState extends RecipeState<JobCommand> {
     private static long charge(Runner runner) {
         return Charges.ofRow(runner.name()) + Charges.ofRow(runner.schedule());
     }
-
-
 
     // ---- Queries
 
@@ -280,8 +277,8 @@ public final class JobState extends RecipeState<JobCommand> {
         long own = runnersOf(name).stream().filter(state::mayUse).count();
         return own < RUNNERS_PER_CLIENT_MAX
                 ? null
-                : Refusal.limit(
-                        "this client has " + own + " runners of " + JobRow.named(name) + ", which is the limit. Close some");
+                : Refusal.limit("this client has " + own + " runners of " + JobRow.named(name)
+                        + ", which is the limit. Close some");
     }
 
     private static JobRow withSchedule(JobRow job, String schedule) {
@@ -439,7 +436,8 @@ public final class JobState extends RecipeState<JobCommand> {
         switch (action) {
             case TRIGGER -> {
                 if (!deployed.containsKey(name)) {
-                    return new Refusal(Refusal.Cause.NOT_FOUND, "no node runs " + JobRow.named(name) + ". Deploy it first");
+                    return new Refusal(
+                            Refusal.Cause.NOT_FOUND, "no node runs " + JobRow.named(name) + ". Deploy it first");
                 }
                 agenda = agenda.withTriggered(true);
             }
@@ -448,7 +446,8 @@ public final class JobState extends RecipeState<JobCommand> {
             case REMOVE -> {
                 if (deployed.containsKey(name)) {
                     return new Refusal(
-                            Refusal.Cause.IN_USE, "a node still runs " + JobRow.named(name) + ". Close its runners first");
+                            Refusal.Cause.IN_USE,
+                            "a node still runs " + JobRow.named(name) + ". Close its runners first");
                 }
                 jobs.remove(name);
                 owners.remove(name);

@@ -1,19 +1,14 @@
 package io.zab.recipes.internal.state.job;
 
-import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.JobRow;
-import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.format.StatusView;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.state.NameOrigins;
-import io.zab.recipes.job.JobStatus;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /** Computes the jobs' views from a node's state. */
 public final class JobViews {
@@ -46,5 +41,4 @@ public final class JobViews {
     public static Answer expiry(JobState jobs, String name, long token) {
         return Answer.of(jobs.isInProgress(name, token) ? jobs.expiryNanos(name) : 0);
     }
-
 }

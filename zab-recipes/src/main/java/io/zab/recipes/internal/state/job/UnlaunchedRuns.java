@@ -1,13 +1,11 @@
 package io.zab.recipes.internal.state.job;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.Codec;
-import io.zab.Tag;
-import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
     private static final int ENTRIES_MAX = 8;
-
 
     private record Entry(JobRow.Run run, boolean givenBack) {}
 
@@ -61,7 +58,9 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
 
     @Override
     protected Object apply(UnlaunchedRunCommand command) {
-        return command instanceof UnlaunchedRunCommand.GiveBack back ? giveBack(back) : reclaim((UnlaunchedRunCommand.Reclaim) command);
+        return command instanceof UnlaunchedRunCommand.GiveBack back
+                ? giveBack(back)
+                : reclaim((UnlaunchedRunCommand.Reclaim) command);
     }
 
     private boolean giveBack(UnlaunchedRunCommand.GiveBack back) {

@@ -1,15 +1,14 @@
 package io.zab.recipes.internal.state.latch;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.Codec;
-import io.zab.Tag;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;

@@ -1,14 +1,13 @@
 package io.zab.recipes.internal.state.lock;
 
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.Codec;
-import io.zab.Tag;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.Acquire;
+import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.state.NamespaceUsage;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -96,8 +95,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
         if (refusal != null) {
             return refusal;
         }
-        Object result =
-                locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
+        Object result = locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
         if (!(result instanceof Refusal)) {
             payloads.put(state.zxid(), campaign.payload());
             state.usage().add(campaign.name(), charge(campaign.payload()));

@@ -1,18 +1,16 @@
 package io.zab.recipes.internal.state.lock;
 
-import io.zab.recipes.internal.format.command.Acquire;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Category;
-import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.election.LeaderInfo;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.lock.LockClient;
+import io.zab.recipes.internal.format.command.Acquire;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;

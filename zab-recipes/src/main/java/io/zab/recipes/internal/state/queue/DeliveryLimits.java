@@ -1,18 +1,16 @@
 package io.zab.recipes.internal.state.queue;
 
-import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.Codec;
-import io.zab.Tag;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.process.queue.QueueRequests;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The takes whose maxAttempts bounds how often the application sees a message. A part of mount version 4.
@@ -21,7 +19,6 @@ import java.util.concurrent.TimeUnit;
  * application saw counts as an attempt, and a lease that ends before that record does not.
  */
 public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
-
 
     private record Row(boolean begun) {}
 
@@ -53,7 +50,8 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
     private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
         QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
         boolean limited = bounds.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
-        long leaseNanos = limited && !byConsumer ? Math.max(take.leaseNanos(), DeliveryCommand.BEGIN_NANOS) : take.leaseNanos();
+        long leaseNanos =
+                limited && !byConsumer ? Math.max(take.leaseNanos(), DeliveryCommand.BEGIN_NANOS) : take.leaseNanos();
         return take(
                 new QueueCommand.Take(take.claim(), take.queue(), bounds, leaseNanos, take.queues()),
                 byConsumer,

@@ -1,9 +1,8 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.Codec;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Charges;
-import io.zab.Codec;
-import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
@@ -15,7 +14,6 @@ import io.zab.recipes.internal.state.Table;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What mount version 2 adds to the queues' state: offer keys, and the attempt limits of takes. A key has a timer once
@@ -48,8 +46,6 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     public Map<String, Long> keysOf(String queue) {
         return ids.getOrDefault(queue, Map.of());
     }
-
-
 
     @Override
     protected RecipeState<?> extension() {

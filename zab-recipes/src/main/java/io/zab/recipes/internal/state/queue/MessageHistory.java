@@ -1,11 +1,10 @@
 package io.zab.recipes.internal.state.queue;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.Codec;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.Feature;
-import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
 /** When messages were offered, and when and where they died, by the leader's clock. A part of mount version 4. */
 public final class MessageHistory extends RecipeState<FailWithFrames> {
     private static final long RESOLUTION_MILLIS = 1_000;
-
 
     /** @param frames one per line; empty if they are unknown or the memory was full */
     public record Death(long time, String frames) {}

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.state.queue;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Message;
 
-/** All messages with their histories, by id. Immutable, so it can be searched without the client's monitor. */
+/** All messages with their histories, by id. Immutable, so it can be searched without the monitor. */
 public record MessageTables(
         PersistentMap<Long, Message> messages,
         PersistentMap<Long, String> causes,

@@ -1,22 +1,20 @@
 package io.zab.recipes.internal.state.queue;
 
-import io.zab.recipes.internal.format.command.AttemptCommand;
-import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.Category;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Message.Status;
+import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.format.command.OwnBoundsCommand;
+import io.zab.recipes.internal.format.command.AttemptCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -49,7 +47,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
     public interface DeathListener {
         void onDied(long id, Message leased, String cause);
     }
-
 
     public final AttemptState attempts;
     public final TimedOffers timedOffers;
@@ -91,7 +88,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
     public KeysAndAttemptLimits extension() {
         return extension;
     }
-
 
     // ---- Queries
 
@@ -385,7 +381,10 @@ public final class QueueState extends RecipeState<QueueCommand> {
         setStatus(id, dies ? Status.DEAD : Status.READY);
         attempts.onCrashed(id, limited && message.attempts() + 1 == limit);
         if (dies) {
-            onDied(id, message, limited ? AttemptCommand.CRASHED : AttemptCommand.CRASHED + " " + attempts.crashes(id) + " times");
+            onDied(
+                    id,
+                    message,
+                    limited ? AttemptCommand.CRASHED : AttemptCommand.CRASHED + " " + attempts.crashes(id) + " times");
         }
     }
 

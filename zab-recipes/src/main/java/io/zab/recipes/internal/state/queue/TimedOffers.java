@@ -1,12 +1,9 @@
 package io.zab.recipes.internal.state.queue;
 
-import io.zab.recipes.internal.format.Charges;
-import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.Codec;
-import io.zab.Tag;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Message;
-import io.zab.recipes.internal.format.command.OwnBoundsCommand;
-import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -18,7 +15,6 @@ import java.util.TreeSet;
 public final class TimedOffers extends RecipeState<TimedOfferCommand> {
     /** Keeps the apply thread from spending long on one record. */
     private static final int RELEASES_PER_RECORD = 4096;
-
 
     private record Due(long time, long id) {}
 

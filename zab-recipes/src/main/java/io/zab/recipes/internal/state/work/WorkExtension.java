@@ -1,13 +1,12 @@
 package io.zab.recipes.internal.state.work;
 
-import io.zab.recipes.internal.format.command.NamedWorkerCommand;
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
-import io.zab.Tag;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -113,7 +112,9 @@ public final class WorkExtension extends RecipeState<NamedWorkerCommand> {
 
     @Override
     protected Object apply(NamedWorkerCommand command) {
-        return command instanceof NamedWorkerCommand.JoinAs joinAs ? join(joinAs) : retire((NamedWorkerCommand.Retire) command);
+        return command instanceof NamedWorkerCommand.JoinAs joinAs
+                ? join(joinAs)
+                : retire((NamedWorkerCommand.Retire) command);
     }
 
     private Object join(NamedWorkerCommand.JoinAs command) {

@@ -1,14 +1,14 @@
 package io.zab.recipes.internal.state.work;
 
-import io.zab.recipes.internal.format.Category;
-import io.zab.recipes.internal.format.OwnerChange;
-import io.zab.recipes.internal.format.Charges;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.format.Category;
+import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
+import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.WorkCommand;
@@ -38,7 +38,6 @@ public final class WorkState extends RecipeState<WorkCommand> {
 
     /** A worker. Its key is the same in each session of its process. */
     public record Member(String group, long key, int capacity, int load, boolean draining) {}
-
 
     private final Table<String, Settings> groups = new Table<>(
             Codec.strings(),

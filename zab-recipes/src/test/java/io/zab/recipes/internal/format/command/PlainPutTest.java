@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.format.command.ConfigCommand.Operation;
-import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.config.ConfigState;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PlainPutTest {
-    private final ConfigState store = new ConfigState(new ReplicatedState());
 
     @Test
     void plainPutHasTheBytesOfTheDerivedCodec() {

@@ -15,14 +15,16 @@ class InstanceListTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 
     InstanceListTest() {
-        cluster.zab(3).client().setApplication(new Application("sender", "", ""));
+        cluster.zab(3).process().setApplication(new Application("sender", "", ""));
         List.of(1, 2, 3)
                 .forEach(id -> new InstanceReporter(cluster.node(id).recipes, () -> "host-" + id, "9.9").start());
     }
 
     private List<Map<String, Object>> instances() {
         cluster.advance(ScriptedCluster.LEASE.multipliedBy(2));
-        return InstanceList.read(cluster.node(1).recipes).map(row -> row.json().get()).toList();
+        return InstanceList.read(cluster.node(1).recipes)
+                .map(row -> row.json().get())
+                .toList();
     }
 
     @Test

@@ -1,17 +1,15 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.recipes.internal.format.Category;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.DeleteBatch;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
-import io.zab.recipes.internal.state.Deletions;
-import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.queue.MessageTables;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.OfferOptions;
@@ -42,7 +40,7 @@ class PurgeTest {
 
     private Object delete(Category category, String name, long id) {
         var command = new DeleteBatch(category, List.of(new DeleteBatch.Target(name, id)));
-        return cluster.await(zab.client().submit(null, command, count -> count));
+        return cluster.await(zab.process().submit(null, command, count -> count));
     }
 
     @Test
@@ -105,7 +103,8 @@ class PurgeTest {
         Purge.CATEGORIES.forEach(kind ->
                 assertThat(purge(kind.label(), "", "m")).as(kind.label()).isEqualTo(1));
         assertThat(cluster.usedBytes()).isEqualTo(empty);
-        assertThat(MessageTables.of(RecipeNode.of(zab).parts().queues()).offerTimes()).isEmpty();
+        assertThat(MessageTables.of(RecipeNode.of(zab).parts().queues()).offerTimes())
+                .isEmpty();
     }
 
     @Test

@@ -1,10 +1,5 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.ClientCommand;
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,13 +12,15 @@ import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.remote.Pipe;
-import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.state.Clients;
 import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
 import java.time.Duration;
@@ -46,9 +43,7 @@ class ClientLimitsTest {
     }
 
     private Object openSession(ScriptedClient from, long nonce) {
-        return send(
-                from,
-                Records.encode(new SessionCommand.Open(nonce, ScriptedCluster.LEASE.toNanos(), false)));
+        return send(from, Records.encode(new SessionCommand.Open(nonce, ScriptedCluster.LEASE.toNanos(), false)));
     }
 
     @Test
@@ -62,7 +57,7 @@ class ClientLimitsTest {
 
     private Object join(ScriptedClient from, String job, long request) {
         cluster.await(from.zab.lock("lock" + request).acquire());
-        ClaimId runner = new ClaimId(from.zab.client().session().id(), 1000 + request);
+        ClaimId runner = new ClaimId(from.zab.process().session().id(), 1000 + request);
         return send(from, Records.encode(new JobCommand.Join(runner, job, "daily")));
     }
 
@@ -99,8 +94,7 @@ class ClientLimitsTest {
 
     @Test
     void largeElectionPayloadsStayWithinTheQuota() throws Exception {
-        cluster.await(
-                node.client().submit(null, new BudgetCommand.SetQuota("shop", 11_500), any -> any));
+        cluster.await(node.process().submit(null, new BudgetCommand.SetQuota("shop", 11_500), any -> any));
         Hold large = cluster.await(campaign("shop:a", 10_000));
         assertThatThrownBy(() -> cluster.await(campaign("shop:b", 2000))).hasMessageContaining("its quota");
         Hold small = cluster.await(campaign("shop:b", 1024));
@@ -130,11 +124,11 @@ class ClientLimitsTest {
     @Tag("long")
     void clientAndServerBothLimitSubscriptions() {
         for (int i = 0; i < Frame.SUBSCRIPTIONS_MAX; i++) {
-            client.zab.client().views().follow(new Query.LeaderOf("e" + i), () -> {});
+            client.zab.process().views().follow(new Query.LeaderOf("e" + i), () -> {});
             cluster.run();
         }
         Query.Named surplus = new Query.LeaderOf("surplus");
-        assertThatThrownBy(() -> client.zab.client().views().follow(surplus, () -> {}))
+        assertThatThrownBy(() -> client.zab.process().views().follow(surplus, () -> {}))
                 .hasMessageContaining("follows 65536");
         assertThat(client.wire.down().isClosed()).isFalse();
         client.wire.up().receiver.onFrame(Frames.encode(new Frame.Subscribe(Long.MAX_VALUE, surplus)));
@@ -144,7 +138,7 @@ class ClientLimitsTest {
 
     private Object attach(String key, long generation, String namespace) {
         var attach = new ClientCommand.Attach(key, generation, List.of(namespace));
-        return cluster.await(node.client().submit(null, attach, any -> any));
+        return cluster.await(node.process().submit(null, attach, any -> any));
     }
 
     @Test

@@ -1,12 +1,5 @@
 package io.zab.recipes.internal.node.gateway;
 
-import io.zab.recipes.internal.node.RecipeNode;
-import io.zab.recipes.internal.format.command.Command;
-import io.zab.recipes.internal.format.command.BudgetCommand;
-import io.zab.recipes.internal.format.command.SessionCommand;
-import io.zab.recipes.internal.format.command.CounterCommand;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.ClientCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,24 +17,23 @@ import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.ConfigCommand;
+import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.SessionHold;
 import io.zab.recipes.internal.remote.ClientViews;
 import io.zab.recipes.internal.remote.Samples;
-import io.zab.recipes.internal.state.Budget;
-import io.zab.recipes.internal.state.Clients;
-import io.zab.recipes.internal.state.RecipeState;
-import io.zab.recipes.internal.state.ReplicatedState;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.counter.CounterState;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
-import java.lang.reflect.ParameterizedType;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -74,8 +66,10 @@ class GatewayTest {
     }
 
     private static List<Class<?>> commandTypes() {
-return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recordsOf(family).stream()).toList();
-}
+        return Records.commandTypes().stream()
+                .<Class<?>>flatMap(family -> Samples.recordsOf(family).stream())
+                .toList();
+    }
 
     @Test
     void onlyCommandsOfNodesOperatorsAndOlderVersionsHaveNoRule() throws Exception {
@@ -86,8 +80,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
                         ("Tick Suspect Refute ReleaseGone Offer Take Plan AskTime ReportTime UpgradeCommand Release Announce"
                                         + " SetBudget SetQuota ReportHeap ForgetHeap Attach Forward Detach DetachAll Forget DeleteBatch")
                                 .split(" "));
-        assertThat(send(Records.encode(new SessionCommand.Suspect(0))))
-                .isInstanceOf(Refusal.class);
+        assertThat(send(Records.encode(new SessionCommand.Suspect(0)))).isInstanceOf(Refusal.class);
     }
 
     @Test
@@ -116,7 +109,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
         assertThat(send(Records.encode(new QueueCommand.Ack(delivery.id(), delivery.token()))))
                 .isEqualTo(false);
         assertThat(send(Records.encode(new ConfigCommand.Commit(
-                                0, List.of(new ConfigCommand.Operation.IfHeld(hold.claim(), 0, hold.token()))))))
+                        0, List.of(new ConfigCommand.Operation.IfHeld(hold.claim(), 0, hold.token()))))))
                 .isEqualTo(false);
         assertThat(delivery.isValid()).isTrue();
     }
@@ -126,7 +119,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
         assertThat(cluster.connect(2, "wrong").host.health().problem()).contains("no such client token");
         assertThat(cluster.connect(2, "shop").host.health().isReady()).isTrue();
         assertThat(cluster.connect(2, "shop").host.health().problem()).contains("2 connections");
-        shop.zab.client().setApplication(new Application("shop", "mail", "shop"));
+        shop.zab.process().setApplication(new Application("shop", "mail", "shop"));
         shop.wire.reset();
         cluster.advance(Duration.ofSeconds(4));
         assertThat(shop.host.health().problem()).contains("\"mail\"", "app=");
@@ -172,8 +165,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
     void waitingTakesOfAClientCannotGrowFarBeyondItsQuota() {
         WorkQueue<String> queue = shop.zab.queue("shop:q", Codec.strings(), QueueOptions.defaults());
         cluster.await(queue.offer("a", 0, HOUR));
-        cluster.await(node.client()
-                .submit(null, new BudgetCommand.SetQuota("shop", 0), any -> any));
+        cluster.await(node.process().submit(null, new BudgetCommand.SetQuota("shop", 0), any -> any));
         var takes =
                 IntStream.range(0, 300).mapToObj(any -> queue.take(HOUR, HOUR)).toList();
         cluster.run();
@@ -195,7 +187,7 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
 
         Random random = new Random(1);
         Samples.Chooser chooser = (type, component) -> {
-            long session = shop.zab.client().session().id();
+            long session = shop.zab.process().session().id();
             List<?> choices = type.isInterface()
                     ? Samples.recordsOf(type)
                     : type.isEnum()
@@ -243,11 +235,9 @@ return Records.commandTypes().stream().<Class<?>>flatMap(family -> Samples.recor
         int accepted = 0;
         for (int round = 0; round < 2000; round++) {
             var command = commands.get(random.nextInt(commands.size()));
-            accepted += send(Records.encode((Command) Samples.of(command, "", chooser))) instanceof Refusal
-                    ? 0
-                    : 1;
+            accepted += send(Records.encode((Command) Samples.of(command, "", chooser))) instanceof Refusal ? 0 : 1;
             Query query = (Query) Samples.of(Query.class, "", chooser);
-            Answer answer = shop.zab.client().views().recent(query, Duration.ZERO);
+            Answer answer = shop.zab.process().views().recent(query, Duration.ZERO);
             assertThat(answer.parts().toString()).doesNotContain("key=mail:", "queue=mail:", "token=" + hold.token());
             if (round % 25 == 0) {
                 Frame frame = (Frame) Samples.of(Frame.class, "", chooser);

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.state.job;
 
-import io.zab.recipes.internal.format.command.Records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.MountHost;
@@ -9,6 +8,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.StartedOccurrences;
 import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.job.JobStatus;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class JobStateTest {
     @BeforeEach
     void join() {
         cluster.await(cluster.zab(1).lock("opens a session").acquire());
-        runner = new ClaimId(cluster.zab(1).client().session().id(), 100);
+        runner = new ClaimId(cluster.zab(1).process().session().id(), 100);
         assertThat(apply(new JobCommand.Join(runner, "job", "schedule"))).isEqualTo(true);
     }
 

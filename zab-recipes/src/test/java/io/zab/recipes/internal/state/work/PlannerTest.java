@@ -1,9 +1,9 @@
 package io.zab.recipes.internal.state.work;
 
-import io.zab.recipes.internal.format.command.WorkCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.format.command.WorkCommand.Move;
 import io.zab.recipes.internal.state.work.Planner.Candidate;
 import io.zab.recipes.internal.state.work.Planner.Piece;

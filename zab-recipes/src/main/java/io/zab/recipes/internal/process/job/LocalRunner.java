@@ -1,8 +1,5 @@
 package io.zab.recipes.internal.process.job;
 
-import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
-import io.zab.recipes.internal.format.Session;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.SessionLostException;
@@ -10,9 +7,12 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.JobCommand.Cause;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.process.Claim;
 import io.zab.recipes.internal.process.Drains;
 import io.zab.recipes.internal.process.Outbox;
@@ -20,9 +20,6 @@ import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.Scheduler;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.SharedResult;
-import io.zab.recipes.internal.state.Sessions;
-import io.zab.recipes.internal.state.job.JobState;
-import io.zab.recipes.internal.state.job.UnlaunchedRuns;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus.Outcome;
@@ -39,9 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * One runner of a job. It takes one step at a time, and {@link #advance} chooses the next from the replicated state. It
  * also learns from that state that it has won a run, so a lost result cannot hide one. Unless a method says otherwise,
- * it runs under the client's monitor.
+ * it runs under the monitor.
  */
-public final class RunnerClient extends Claim implements JobRunner {
+public final class LocalRunner extends Claim implements JobRunner {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -108,7 +105,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     /** The number of outcomes that have been sent but not recorded. */
     private int finishing;
 
-    RunnerClient(
+    LocalRunner(
             Jobs jobs,
             Scope scope,
             String name,
@@ -116,7 +113,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             Occurrences occurrences,
             JobOptions options,
             TaskStarter starter) {
-        super(jobs.client);
+        super(jobs.process);
         this.jobs = jobs;
         this.scope = scope;
         this.name = name;
@@ -124,9 +121,10 @@ public final class RunnerClient extends Claim implements JobRunner {
         this.occurrences = occurrences;
         this.options = options;
         this.supervisor = new RunSupervisor(jobs, name, options, starter, this::onRunEnd, this::advance);
-        this.stopped = new SharedResult<>(client);
+        this.stopped = new SharedResult<>(process);
         this.taskClass = starter.taskClass();
-        this.initialDelayEnd = client.scheduler().now() + options.initialDelay().toNanos();
+        this.initialDelayEnd =
+                process.scheduler().now() + options.initialDelay().toNanos();
     }
 
     boolean isServing() {
@@ -159,9 +157,9 @@ public final class RunnerClient extends Claim implements JobRunner {
         if (mode != Mode.SERVING) {
             leaveIfIdle();
         } else if (step == Step.NONE && supervisor.isIdle()) {
-            long wait = notBefore - client.scheduler().now();
+            long wait = notBefore - process.scheduler().now();
             if (wait > 0) {
-                alarm = client.scheduler().after(wait, this::advance);
+                alarm = process.scheduler().after(wait, this::advance);
             } else if (isReplaced()) {
                 standBy();
             } else if (membership != Membership.JOINED) {
@@ -182,15 +180,15 @@ public final class RunnerClient extends Claim implements JobRunner {
                 && jobs.successorsOf(this).anyMatch(newer -> newer.membership == Membership.JOINED)) {
             membership = Membership.ABSENT;
             supervisor.onClaimEnd("its runner was replaced");
-            client.claims().withdraw(this, Outbox.Waiter.NONE);
+            process.claims().withdraw(this, Outbox.Waiter.NONE);
         }
-        alarm = client.scheduler()
+        alarm = process.scheduler()
                 .after(membership == Membership.JOINED ? RETRY_NANOS : SLOW_RETRY_NANOS, this::advance);
     }
 
     private void endStep(long pauseNanos) {
         step = Step.NONE;
-        notBefore = client.scheduler().now() + pauseNanos;
+        notBefore = process.scheduler().now() + pauseNanos;
         jobs.slots.releaseIf(supervisor.isIdle(), this);
         advance();
     }
@@ -211,7 +209,7 @@ public final class RunnerClient extends Claim implements JobRunner {
                 endStep(SLOW_RETRY_NANOS);
             } else {
                 step = Step.JOINING;
-                client.claims().add(this);
+                process.claims().add(this);
             }
         });
     }
@@ -228,7 +226,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             jobs.onJoined(this);
         }
         jobs.clock.start();
-        supervisor.follow((View.Runner) client.views().claim(claimId()), lease());
+        supervisor.follow((View.Runner) process.views().claim(claimId()), lease());
         if (step == Step.JOINING) {
             endStep(0);
         } else {
@@ -238,7 +236,7 @@ public final class RunnerClient extends Claim implements JobRunner {
 
     @Override
     protected void onMissing() {
-        client.claims().forget(this);
+        process.claims().forget(this);
         fail(new SessionLostException("The cluster has ended this node's session"));
     }
 
@@ -248,7 +246,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             membership = Membership.ABSENT;
         }
         stopIfNodeClosed();
-        supervisor.onClaimEnd(client.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
+        supervisor.onClaimEnd(process.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
         if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
             jobs.warnOfDelay(this, failure);
         }
@@ -256,24 +254,24 @@ public final class RunnerClient extends Claim implements JobRunner {
             endStep(SLOW_RETRY_NANOS);
         } else {
             // The other claims of the session have yet to fail.
-            notBefore = client.scheduler().now() + RETRY_NANOS;
+            notBefore = process.scheduler().now() + RETRY_NANOS;
             advance();
         }
     }
 
     private boolean isUnchanged(JobRow job) {
-        return client.views().claim(claimId()) instanceof View.Runner view
+        return process.views().claim(claimId()) instanceof View.Runner view
                 && view.job().revision() == job.revision();
     }
 
     // ---- Starting runs
 
     private void followAgenda() {
-        if (!(client.views().claim(claimId()) instanceof View.Runner view)) {
+        if (!(process.views().claim(claimId()) instanceof View.Runner view)) {
             return; // The claim is about to fail.
         }
         JobRow job = view.job();
-        Session session = client.views().session(claimId().session());
+        Session session = process.views().session(claimId().session());
         if (job.current().exists()
                 || !jobs.clock.isKnown()
                 || session == null
@@ -289,11 +287,11 @@ public final class RunnerClient extends Claim implements JobRunner {
         }
         JobRow.Agenda agenda = job.agenda();
         long now = jobs.clock.now();
-        long initialWait = initialDelayEnd - client.scheduler().now();
+        long initialWait = initialDelayEnd - process.scheduler().now();
         JobRow.Run last = job.past().run();
         JobRow.Run givenBack = view.givenBack().orElse(null);
         if (initialWait > 0 && !agenda.triggered()) {
-            alarm = client.scheduler().after(initialWait, this::advance);
+            alarm = process.scheduler().after(initialWait, this::advance);
         } else if (!agenda.paused()
                 && job.past().outcome() == Outcome.INTERRUPTED
                 && last.attempt() <= options.retriesAfterCrash()
@@ -308,7 +306,7 @@ public final class RunnerClient extends Claim implements JobRunner {
             long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, view.place());
             long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
             if (wait > 0 && confirmed == job.revision() && confirmedAt <= now && schedule.equals(agenda.schedule())) {
-                alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
+                alarm = process.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
             } else {
                 consultSchedule(job, () -> occurrences.decide(job, now), decision -> onDecision(job, now, decision));
             }
@@ -333,19 +331,19 @@ public final class RunnerClient extends Claim implements JobRunner {
             return;
         }
         step = Step.CONSULTING_SCHEDULE;
-        client.host().dispatch(() -> {
+        process.host().dispatch(() -> {
             D decision;
             try {
                 decision = decide.get();
             } catch (Throwable t) {
                 String problem = "its schedule failed with " + FailureText.of(t);
-                client.runLocked(() -> {
+                process.runLocked(() -> {
                     jobs.warnOfDelay(name, problem);
                     endStep(SLOW_RETRY_NANOS);
                 });
                 return;
             }
-            client.runLocked(() -> {
+            process.runLocked(() -> {
                 if (mode != Mode.SERVING || membership != Membership.JOINED || !isUnchanged(job)) {
                     endStep(0);
                 } else {
@@ -358,7 +356,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     private void onDecision(JobRow job, long decidedAt, Occurrences.Decision decision) {
         JobRow.Agenda agenda = job.agenda();
         boolean planned = schedule.equals(agenda.schedule());
-        long steady = client.scheduler().now();
+        long steady = process.scheduler().now();
         if (decision.start() != JobRow.NEVER) {
             long now = Math.max(decidedAt, jobs.clock.now());
             if (occurrences.isTooLate(decision.start(), now)) {
@@ -393,7 +391,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     private void propose(byte[] record, JobRow basis) {
         step = Step.PROPOSING;
         supervisor.setStarting(claimId());
-        client.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {
+        process.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {
             if (failure == null) {
                 supervisor.setStarting(ClaimId.NONE);
             }
@@ -406,18 +404,18 @@ public final class RunnerClient extends Claim implements JobRunner {
     private void onRunEnd(ActiveRun run, @Nullable Outcome ofTask, String failure) {
         if (ofTask == null) {
             run.hold().lose();
-            notBefore = client.scheduler().now() + SLOW_RETRY_NANOS;
+            notBefore = process.scheduler().now() + SLOW_RETRY_NANOS;
             supervisor.giveBack(run.row().runner(), run.token(), run.token(), awaitRecording());
         } else if (membership == Membership.JOINED && run.lease().isValid()) {
             run.hold().invalidate();
             Outcome outcome = mode == Mode.OVERDUE ? Outcome.INTERRUPTED : ofTask;
             JobCommand finish = new JobCommand.Finish(
                     claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
-            client.outbox().send(Records.encode(finish), awaitRecording());
+            process.outbox().send(Records.encode(finish), awaitRecording());
         } else {
             run.hold().lose();
             // The run is invalid, so the next run need not wait for the old session to expire.
-            client.claims().withdraw(run.row().runner(), Outbox.Waiter.NONE);
+            process.claims().withdraw(run.row().runner(), Outbox.Waiter.NONE);
         }
         jobs.slots.releaseIf(step == Step.NONE, this);
         advance();
@@ -436,7 +434,7 @@ public final class RunnerClient extends Claim implements JobRunner {
     /** Any thread. */
     @Override
     public CompletableFuture<Void> stop() {
-        client.runLocked(this::beginStop);
+        process.runLocked(this::beginStop);
         return stopped.subscribe();
     }
 
@@ -457,13 +455,13 @@ public final class RunnerClient extends Claim implements JobRunner {
     }
 
     private void stopIfNodeClosed() {
-        if (mode == Mode.SERVING && client.isClosed()) {
+        if (mode == Mode.SERVING && process.isClosed()) {
             mode = Mode.STOPPING;
         }
     }
 
     private void beginStop() {
-        if (mode == Mode.SERVING || (stopAlarm == null && !client.isClosed())) {
+        if (mode == Mode.SERVING || (stopAlarm == null && !process.isClosed())) {
             stopWithin(options.stopTimeout());
         }
     }
@@ -487,9 +485,9 @@ public final class RunnerClient extends Claim implements JobRunner {
         if (stopAlarm != null) {
             stopAlarm.cancel();
         }
-        stopAlarm = client.scheduler().after(timeout.toNanos(), () -> {
+        stopAlarm = process.scheduler().after(timeout.toNanos(), () -> {
             mode = Mode.OVERDUE;
-            stopAlarm = client.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
+            stopAlarm = process.scheduler().after(RunSupervisor.GIVE_UP_NANOS, this::giveUpWaiting);
             supervisor.interrupt("it did not finish within the stop timeout of " + timeout);
             advance();
         });
@@ -528,7 +526,7 @@ public final class RunnerClient extends Claim implements JobRunner {
         membership = Membership.LEFT;
         supervisor.onClaimEnd("its runner has stopped");
         jobs.remove(this);
-        client.claims().withdraw(this, failure -> {
+        process.claims().withdraw(this, failure -> {
             if (stopAlarm != null) {
                 stopAlarm.cancel();
             }

@@ -1,7 +1,5 @@
 package io.zab.recipes.internal.process.work;
 
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.PayloadTooLargeException;
@@ -16,14 +14,14 @@ import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.NamedWorkerCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.WorkCommand;
 import io.zab.recipes.internal.process.Claim;
 import io.zab.recipes.internal.process.Outbox;
-import io.zab.recipes.internal.process.RecipeClient;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.SharedResult;
-import io.zab.recipes.internal.state.work.WorkExtension;
-import io.zab.recipes.internal.state.work.WorkState;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
 import io.zab.recipes.work.Worker;
@@ -44,9 +42,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in
- * each new session. Methods other than those of {@link Worker} run under the client's monitor.
+ * each new session. Methods other than those of {@link Worker} run under the monitor.
  */
-final class WorkerClient extends Claim implements Worker {
+final class LocalWorker extends Claim implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /**
@@ -72,8 +70,8 @@ final class WorkerClient extends Claim implements Worker {
     private final long key;
     private final int capacity;
     private final Runnable onEnd;
-    private final SharedResult<Void> joined = new SharedResult<>(client);
-    private final SharedResult<Void> drained = new SharedResult<>(client);
+    private final SharedResult<Void> joined = new SharedResult<>(process);
+    private final SharedResult<Void> drained = new SharedResult<>(process);
     /** A run stays until its release is applied, so that the same grant is not started twice. */
     private final Map<String, ItemRun> runs = new LinkedHashMap<>();
     /**
@@ -92,8 +90,8 @@ final class WorkerClient extends Claim implements Worker {
     private int reportedLoad;
     private boolean reportBlocked;
 
-    WorkerClient(
-            RecipeClient client,
+    LocalWorker(
+            RecipeProcess process,
             Scope scope,
             String group,
             @Nullable String name,
@@ -102,7 +100,7 @@ final class WorkerClient extends Claim implements Worker {
             int capacity,
             WorkHandler handler,
             Runnable onEnd) {
-        super(client);
+        super(process);
         this.scope = scope;
         this.group = group;
         this.name = name;
@@ -124,15 +122,15 @@ final class WorkerClient extends Claim implements Worker {
     /** Asks to join. A worker with a name first waits for version 2 of the mount. */
     void join() {
         if (name == null) {
-            client.claims().add(this);
+            process.claims().add(this);
             return;
         }
-        client.gate(Feature.NAMED_WORKERS).whenOpen(failure -> {
+        process.gate(Feature.NAMED_WORKERS).whenOpen(failure -> {
             if (draining) {
                 return;
             }
             if (failure == null) {
-                client.claims().add(this);
+                process.claims().add(this);
             } else {
                 fail(failure);
             }
@@ -152,19 +150,19 @@ final class WorkerClient extends Claim implements Worker {
     protected void refresh() {
         if (!member && name != null) {
             // The session of a killed predecessor ends within this time.
-            client.scheduler().after(2 * client.settings().lease().toNanos(), this::warnOfNamesake);
+            process.scheduler().after(2 * process.settings().lease().toNanos(), this::warnOfNamesake);
         }
         member = true;
         everJoined = true;
         joined.complete(null);
         sendHeldReleases();
         Set<String> names = new LinkedHashSet<>(runs.keySet());
-        client.views().items(claimId()).forEach(item -> names.add(item.name()));
+        process.views().items(claimId()).forEach(item -> names.add(item.name()));
         names.forEach(this::reconcile);
     }
 
     private void warnOfNamesake() {
-        client.views().fetch(new Query.Namesake(group, claimId()), (result, failure) -> {
+        process.views().fetch(new Query.Namesake(group, claimId()), (result, failure) -> {
             if (name != null && result instanceof Answer answer && answer.amount() != 0) {
                 LOG.warn(
                         "Another worker of {} has the name {}, so this one stands by until that one leaves. Give each worker a name of its own",
@@ -184,13 +182,13 @@ final class WorkerClient extends Claim implements Worker {
         if (failure instanceof LimitExceededException) {
             joined.failWaiting(failure); // The waiting caller may be the one that would free the memory.
         }
-        if (rejected || (failure instanceof NotAppliedException && !client.isClosed())) {
+        if (rejected || (failure instanceof NotAppliedException && !process.isClosed())) {
             LOG.warn("Cannot join {}{}: {}", label(), rejected ? "" : " yet", failure.getMessage());
         }
-        if (rejected || client.isClosed()) {
+        if (rejected || process.isClosed()) {
             beginDrain(failure);
         } else if (!draining) {
-            client.scheduler().after(rejoinDelay(failure), () -> {
+            process.scheduler().after(rejoinDelay(failure), () -> {
                 if (!draining) {
                     join();
                 }
@@ -218,7 +216,7 @@ final class WorkerClient extends Claim implements Worker {
 
     /** Starts, stops or forgets one item, as the replicated state demands. */
     void reconcile(String itemName) {
-        View.OwnedItem own = member ? client.views().item(claimId(), itemName) : null;
+        View.OwnedItem own = member ? process.views().item(claimId(), itemName) : null;
         ItemRun run = runs.get(itemName);
         if (run != null && (own == null || !run.covers(own))) {
             if (!run.isOver()) {
@@ -236,7 +234,7 @@ final class WorkerClient extends Claim implements Worker {
         }
         boolean wanted = !own.revoked() && !draining;
         if (run == null) {
-            run = new ItemRun(client, this, lease(), own);
+            run = new ItemRun(process, this, lease(), own);
             runs.put(itemName, run);
             unreleased++;
             if (wanted) {
@@ -249,7 +247,7 @@ final class WorkerClient extends Claim implements Worker {
     }
 
     void release(WorkCommand.Release release, Outbox.Waiter waiter) {
-        heldReleases.add(() -> client.outbox().send(Records.encode(release), waiter));
+        heldReleases.add(() -> process.outbox().send(Records.encode(release), waiter));
         if (draining || (member && lease().isValid())) {
             sendHeldReleases();
         }
@@ -276,7 +274,7 @@ final class WorkerClient extends Claim implements Worker {
     @Override
     public void reportLoad(int current) {
         Checks.require(Checks.range("the load", current, 0, Integer.MAX_VALUE));
-        synchronized (client) {
+        synchronized (process) {
             load = current;
             reportIfChanged();
         }
@@ -289,7 +287,7 @@ final class WorkerClient extends Claim implements Worker {
         }
         report();
         reportBlocked = true;
-        client.scheduler().after(REPORT_GAP_NANOS, () -> {
+        process.scheduler().after(REPORT_GAP_NANOS, () -> {
             reportBlocked = false;
             reportIfChanged();
         });
@@ -297,12 +295,12 @@ final class WorkerClient extends Claim implements Worker {
 
     private void report() {
         reportedLoad = load;
-        client.outbox().send(Records.encode(new WorkCommand.Report(claimId(), load, draining)), Outbox.Waiter.NONE);
+        process.outbox().send(Records.encode(new WorkCommand.Report(claimId(), load, draining)), Outbox.Waiter.NONE);
     }
 
     @Override
     public CompletableFuture<Void> drain() {
-        synchronized (client) {
+        synchronized (process) {
             if (!draining) {
                 beginDrain(new CancellationException("The worker was drained before it had joined"));
                 List.copyOf(runs.values()).forEach(ItemRun::stop);
@@ -316,7 +314,7 @@ final class WorkerClient extends Claim implements Worker {
         draining = true;
         joined.fail(whyNotJoined);
         if (claimId().isNone()) {
-            client.claims().forget(this); // It may be waiting for a session in which to join.
+            process.claims().forget(this); // It may be waiting for a session in which to join.
         } else {
             report();
         }
@@ -328,13 +326,13 @@ final class WorkerClient extends Claim implements Worker {
             left = true;
             member = false;
             onEnd.run();
-            client.claims().withdraw(this, failure -> endDrain());
+            process.claims().withdraw(this, failure -> endDrain());
         }
     }
 
     private void endDrain() {
-        if (client.isClosed()) {
-            drained.fail(client.closedException());
+        if (process.isClosed()) {
+            drained.fail(process.closedException());
         } else {
             drained.complete(null);
         }

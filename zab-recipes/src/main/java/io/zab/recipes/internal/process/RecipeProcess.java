@@ -1,28 +1,20 @@
 package io.zab.recipes.internal.process;
 
-import io.zab.recipes.internal.format.Namespace;
-import io.zab.recipes.internal.format.command.Command;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
-import io.zab.Snapshot;
-import io.zab.Transaction;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Namespace;
+import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
-import io.zab.recipes.internal.node.HeapMonitor;
-import io.zab.recipes.internal.node.LeaderDuties;
-import io.zab.recipes.internal.format.Origin;
-import io.zab.recipes.internal.state.RecipeState;
-import io.zab.recipes.internal.state.ReplicatedState;
-import java.io.DataInput;
-import java.io.IOException;
+import io.zab.recipes.internal.format.command.Command;
+import io.zab.recipes.internal.format.command.Records;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * hold it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the
  * monitor.
  */
-public final class RecipeClient {
+public final class RecipeProcess {
     /**
      * The maximum number of operations whose futures have not completed, so that a slow executor cannot pile up
      * results.
@@ -72,14 +64,13 @@ public final class RecipeClient {
     private volatile UnaryOperator<Refusal> explainer = UnaryOperator.identity();
     private int managedTasks;
 
-    public RecipeClient(RecipeHost host, Views views) {
-        
+    public RecipeProcess(RecipeHost host, Views views) {
+
         this.views = views;
         this.host = host;
         this.scheduler = new Scheduler(host);
-        
+
         observers.add(announcer);
-        
     }
 
     // ---- Called by the host, which need not hold the monitor
@@ -103,19 +94,17 @@ public final class RecipeClient {
         settings = started;
     }
 
-
     /** The views have changed by one record. */
-public void afterRecord() { assertLocked();
+    public void afterRecord() {
+        assertLocked();
         session.refresh();
         claims.refreshChanged();
         observers.forEach(StateListener::afterRecord);
     }
 
-
-
-
     /** All views have been replaced. */
-public void afterRestore() { assertLocked();
+    public void afterRestore() {
+        assertLocked();
         session.refresh();
         claims.refreshAll();
         observers.forEach(StateListener::afterRestore);
@@ -127,10 +116,6 @@ public void afterRestore() { assertLocked();
     public synchronized long poll() {
         return scheduler.runDue();
     }
-
-
-
-
 
     /** Invalidates all holds, fails all waits, and rejects further calls. */
     public synchronized void close(String because) {
@@ -156,9 +141,12 @@ public void afterRestore() { assertLocked();
     }
 
     /** The node has begun to lead. */
-public void onLeading() { assertLocked(); observers.forEach(StateListener::onLeading); }
+    public void onLeading() {
+        assertLocked();
+        observers.forEach(StateListener::onLeading);
+    }
 
-// ---- Operations; the caller must not hold the monitor, because they may wait for room
+    // ---- Operations; the caller must not hold the monitor, because they may wait for room
 
     /**
      * Runs an action under the monitor for a call that thousands of threads may make at once. They queue for a separate
@@ -182,9 +170,11 @@ public void onLeading() { assertLocked(); observers.forEach(StateListener::onLea
     }
 
     /** Checks that the caller holds the monitor, if assertions are enabled. */
-public void assertLocked() { assert Thread.holdsLock(this) : "the caller must hold the monitor of the recipes"; }
+    public void assertLocked() {
+        assert Thread.holdsLock(this) : "the caller must hold the monitor of the recipes";
+    }
 
-/** Like {@link #callLocked}, without a result. */
+    /** Like {@link #callLocked}, without a result. */
     public void runLocked(Runnable action) {
         var unused = callLocked(() -> {
             action.run();
@@ -327,9 +317,12 @@ public void assertLocked() { assert Thread.holdsLock(this) : "the caller must ho
     }
 
     /** Returns the name under which the cluster stores a recipe or a key. Any thread. */
-public String fullName(Namespace namespace, String local) { views.onNameUsed(namespace, local); return namespace.full(local); }
+    public String fullName(Namespace namespace, String local) {
+        views.onNameUsed(namespace, local);
+        return namespace.full(local);
+    }
 
-public void observe(StateListener observer) {
+    public void observe(StateListener observer) {
         observers.add(observer);
     }
 
@@ -378,12 +371,9 @@ public void observe(StateListener observer) {
         return views;
     }
 
-
-
     public RecipeHost host() {
         return host;
     }
-
 
     public Scheduler scheduler() {
         return scheduler;
@@ -436,7 +426,6 @@ public void observe(StateListener observer) {
     ExpiredWaits expiredWaits() {
         return expiredWaits;
     }
-
 
     void onSession() {
         claims.flush();
