@@ -19,7 +19,6 @@ import io.zab.recipes.internal.process.counter.CounterHandle;
 import io.zab.recipes.internal.process.job.ControlHandle;
 import io.zab.recipes.internal.process.job.JobHandle;
 import io.zab.recipes.internal.process.job.Jobs;
-import io.zab.recipes.internal.process.job.LocalRunner;
 import io.zab.recipes.internal.process.latch.Latches;
 import io.zab.recipes.internal.process.lock.Candidates;
 import io.zab.recipes.internal.process.lock.ElectionHandle;
@@ -32,24 +31,21 @@ import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.internal.process.work.WorkGroups;
 import io.zab.recipes.job.JobControl;
 import io.zab.recipes.job.JobOptions;
-import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.latch.Latch;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
 import io.zab.recipes.lock.FencedSemaphore;
-import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the handles of one process, and stops their background work. Only the {@code run} methods start threads. */
@@ -132,25 +128,7 @@ public final class Engine {
      * @param timeout replaces the timeouts of consumers and runners, unless it is null
      */
     public void finishBackgroundWork(Scope scope, @Nullable Duration timeout) {
-        List<QueueConsumer> consuming = process.callLocked(() -> consumers.in(scope));
-        List<LocalRunner> runners = process.callLocked(jobs::all).stream()
-                .filter(runner -> scope.covers(runner.scope()))
-                .toList();
-        if (timeout != null) {
-            process.runLocked(() -> {
-                consumers.stopWithin(scope, timeout);
-                runners.forEach(runner -> runner.stopWithin(timeout));
-            });
-        }
-        for (QueueConsumer consumer : consuming) {
-            var unused = consumer.stop();
-        }
-        for (JobRunner runner : runners) {
-            var unused = runner.stop();
-        }
-        groups.drainAll(scope, timeout);
-        consuming.forEach(QueueConsumer::close);
-        runners.forEach(JobRunner::close);
+        beginAll(scope, work -> work.beginStop(timeout)).forEach(Runnable::run);
     }
 
     public void finishBackgroundWorkWithDefault(Scope scope, Duration timeout) {
@@ -160,24 +138,21 @@ public final class Engine {
 
     /** Stops all consumers, runners and workers without waiting. The timeout applies where their options set none. */
     public void beginStop(Scope scope, Duration timeout) {
-        process.runLocked(() -> {
-            consumers.stopWithDefault(scope, timeout);
-            jobs.all().stream()
-                    .filter(runner -> scope.covers(runner.scope()))
-                    .forEach(runner -> runner.stopWithDefault(timeout));
-        });
-        groups.drainAll(scope, Duration.ZERO);
+        beginAll(scope, work -> work.beginStop(work.hasOwnTimeout() ? null : timeout));
     }
 
     /** Takes no further work, and waits for the node's running work within its timeouts. It interrupts nothing. */
     public void drainBackgroundWork() {
-        List<CompletableFuture<Void>> drains = new ArrayList<>();
-        process.runLocked(() -> {
-            drains.addAll(consumers.drain());
-            jobs.all().forEach(runner -> drains.add(runner.drain()));
-        });
-        groups.drainAll(Scope.NODE, null);
-        drains.forEach(CompletableFuture::join);
+        beginAll(Scope.NODE, BackgroundWork::beginDrain).forEach(Runnable::run);
+    }
+
+    /** Begins a stop or drain of all background work in the scope, and returns the waits. */
+    private List<Runnable> beginAll(Scope scope, Function<BackgroundWork, Runnable> begin) {
+        return process.callLocked(() -> Stream.of(consumers.all(), jobs.all(), groups.all())
+                .<BackgroundWork>flatMap(List::stream)
+                .filter(work -> scope.covers(work.scope()))
+                .map(begin)
+                .toList());
     }
 
     List<Thread> electionThreads() {

@@ -13,8 +13,8 @@ import io.zab.recipes.internal.format.command.JobCommand;
 import io.zab.recipes.internal.format.command.JobCommand.Cause;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
+import io.zab.recipes.internal.process.BackgroundWork;
 import io.zab.recipes.internal.process.Claim;
-import io.zab.recipes.internal.process.Drains;
 import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.Scheduler;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * also learns from that state that it has won a run, so a lost result cannot hide one. Unless a method says otherwise,
  * it runs under the monitor.
  */
-public final class LocalRunner extends Claim implements JobRunner {
+public final class LocalRunner extends Claim implements JobRunner, BackgroundWork {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -466,13 +466,23 @@ public final class LocalRunner extends Claim implements JobRunner {
         }
     }
 
-    /** Starts no further run. The future completes at the stop timeout at the latest, but the run is not interrupted. */
-    public CompletableFuture<Void> drain() {
+    @Override
+    public Runnable beginStop(@Nullable Duration timeout) {
+        if (timeout == null) {
+            beginStop();
+        } else {
+            stopWithin(timeout);
+        }
+        return this::close;
+    }
+
+    @Override
+    public Runnable beginDrain() {
         if (mode == Mode.SERVING) {
             mode = Mode.STOPPING;
             advance();
         }
-        return Drains.within(options.stopTimeout(), stopped.subscribe());
+        return BackgroundWork.waitFor(stopped.subscribe(), options.stopTimeout());
     }
 
     /** Begins to stop, or replaces the timeout of a stop that has begun. */
@@ -492,14 +502,6 @@ public final class LocalRunner extends Claim implements JobRunner {
             advance();
         });
         advance();
-    }
-
-    public void stopWithDefault(Duration timeout) {
-        if (options.hasStopTimeout()) {
-            beginStop();
-        } else {
-            stopWithin(timeout);
-        }
     }
 
     private void giveUpWaiting() {
@@ -534,6 +536,12 @@ public final class LocalRunner extends Claim implements JobRunner {
         });
     }
 
+    @Override
+    public boolean hasOwnTimeout() {
+        return options.hasStopTimeout();
+    }
+
+    @Override
     public Scope scope() {
         return scope;
     }

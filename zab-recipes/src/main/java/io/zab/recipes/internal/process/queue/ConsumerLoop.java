@@ -8,8 +8,8 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.process.BackgroundWork;
 import io.zab.recipes.internal.process.Claim;
-import io.zab.recipes.internal.process.Drains;
 import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scheduler;
@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A consumer. It keeps takes waiting while it has free capacity, and starts a {@link HandlerRun} for each message. The
- * client's monitor guards its state, and only the public methods may be called without it.
+ * monitor guards its state, and only the methods of {@link QueueConsumer} may be called without it.
  */
-final class ConsumerLoop<T> implements QueueConsumer {
+final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int CONCURRENCY_MAX = Limits.CLAIMS_PER_SESSION / 2;
     /** Each waiting take is a record in the log, and is served before the later takes of other consumers. */
@@ -58,7 +58,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
     final MessageHandler<T> handler;
     private final RecipeProcess process;
     private final Consumers consumers;
-    final Scope scope;
+    private final Scope scope;
     private final int concurrency;
     private final HandlerThreads threads;
     private final Set<Take> takes = new LinkedHashSet<>();
@@ -278,19 +278,38 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     // ---- Stopping
 
-    void beginStop() {
+    @Override
+    public Scope scope() {
+        return scope;
+    }
+
+    @Override
+    public boolean hasOwnTimeout() {
+        return options.hasCloseTimeout();
+    }
+
+    @Override
+    public Runnable beginStop(@Nullable Duration timeout) {
+        beginStop();
+        if (timeout != null && stopped.getCount() > 0) {
+            scheduleInterrupt(timeout);
+        }
+        return this::close;
+    }
+
+    private void beginStop() {
         if (stopAlarm == null) {
             scheduleInterrupt(options.closeTimeout());
         }
         stopTaking();
     }
 
-    /** Takes no further message. The future completes at the close timeout at the latest, but no handler is interrupted. */
-    CompletableFuture<Void> drain() {
+    @Override
+    public Runnable beginDrain() {
         ZabFuture<Void> future = new ZabFuture<>(process.host().stageExecutor());
         stopFutures.add(future);
         stopTaking();
-        return Drains.within(options.closeTimeout(), future);
+        return BackgroundWork.waitFor(future, options.closeTimeout());
     }
 
     private void stopTaking() {
@@ -303,14 +322,6 @@ final class ConsumerLoop<T> implements QueueConsumer {
             allWithdrawn.done(null);
         }
         advance();
-    }
-
-    /** Begins to stop, or replaces the timeout of a stop that has begun. */
-    void stopWithin(Duration timeout) {
-        beginStop();
-        if (stopped.getCount() > 0) {
-            scheduleInterrupt(timeout);
-        }
     }
 
     private void scheduleInterrupt(Duration timeout) {

@@ -1,15 +1,12 @@
 package io.zab.recipes.internal.process.queue;
 
 import io.zab.NodeClosedException;
+import io.zab.recipes.internal.process.BackgroundWork;
 import io.zab.recipes.internal.process.RecipeProcess;
-import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.StateListener;
-import io.zab.recipes.queue.QueueConsumer;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /** The consumers of one node that have not finished stopping. All methods run under the monitor. */
 public final class Consumers implements StateListener {
@@ -22,30 +19,8 @@ public final class Consumers implements StateListener {
         process.observe(this);
     }
 
-    public List<QueueConsumer> in(Scope scope) {
-        return List.copyOf(covered(scope));
-    }
-
-    private List<ConsumerLoop<?>> covered(Scope scope) {
-        return running.stream().filter(consumer -> scope.covers(consumer.scope)).toList();
-    }
-
-    public void stopWithDefault(Scope scope, Duration timeout) {
-        for (ConsumerLoop<?> consumer : covered(scope)) {
-            if (consumer.options.hasCloseTimeout()) {
-                consumer.beginStop();
-            } else {
-                consumer.stopWithin(timeout);
-            }
-        }
-    }
-
-    public void stopWithin(Scope scope, Duration timeout) {
-        covered(scope).forEach(consumer -> consumer.stopWithin(timeout));
-    }
-
-    public List<CompletableFuture<Void>> drain() {
-        return covered(Scope.NODE).stream().map(ConsumerLoop::drain).toList();
+    public List<BackgroundWork> all() {
+        return List.copyOf(running);
     }
 
     void add(ConsumerLoop<?> consumer) {

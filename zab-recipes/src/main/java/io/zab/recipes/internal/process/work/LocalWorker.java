@@ -17,6 +17,7 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.WorkCommand;
+import io.zab.recipes.internal.process.BackgroundWork;
 import io.zab.recipes.internal.process.Claim;
 import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeProcess;
@@ -35,7 +36,9 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in
  * each new session. Methods other than those of {@link Worker} run under the monitor.
  */
-final class LocalWorker extends Claim implements Worker {
+final class LocalWorker extends Claim implements Worker, BackgroundWork {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /**
@@ -59,10 +62,10 @@ final class LocalWorker extends Claim implements Worker {
 
     final WorkHandler handler;
     final Duration stopTimeout;
-    final Scope scope;
     /** The threads that are in the handler, and so must not wait for the drain. */
     final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
 
+    private final Scope scope;
     private final String group;
     private final @Nullable String name;
     private final long graceNanos;
@@ -186,7 +189,7 @@ final class LocalWorker extends Claim implements Worker {
             LOG.warn("Cannot join {}{}: {}", label(), rejected ? "" : " yet", failure.getMessage());
         }
         if (rejected || process.isClosed()) {
-            beginDrain(failure);
+            markDraining(failure);
         } else if (!draining) {
             process.scheduler().after(rejoinDelay(failure), () -> {
                 if (!draining) {
@@ -302,7 +305,7 @@ final class LocalWorker extends Claim implements Worker {
     public CompletableFuture<Void> drain() {
         synchronized (process) {
             if (!draining) {
-                beginDrain(new CancellationException("The worker was drained before it had joined"));
+                markDraining(new CancellationException("The worker was drained before it had joined"));
                 List.copyOf(runs.values()).forEach(ItemRun::stop);
                 leaveIfDrained();
             }
@@ -310,7 +313,7 @@ final class LocalWorker extends Claim implements Worker {
         return drained.subscribe();
     }
 
-    private void beginDrain(Throwable whyNotJoined) {
+    private void markDraining(Throwable whyNotJoined) {
         draining = true;
         joined.fail(whyNotJoined);
         if (claimId().isNone()) {
@@ -341,5 +344,39 @@ final class LocalWorker extends Claim implements Worker {
     @Override
     public void close() {
         var unused = drain();
+    }
+
+    @Override
+    public Scope scope() {
+        return scope;
+    }
+
+    @Override
+    public boolean hasOwnTimeout() {
+        return true;
+    }
+
+    /** Drains the worker. The timeout can only shorten the wait: the items keep their stop timeout. */
+    @Override
+    public Runnable beginStop(@Nullable Duration timeout) {
+        long until = process.scheduler().now()
+                + Math.min(stopTimeout.toNanos(), timeout == null ? Long.MAX_VALUE : timeout.toNanos());
+        close();
+        return () -> {
+            try {
+                if (!callingThreads.contains(Thread.currentThread())) {
+                    drain().get(until - process.scheduler().now(), TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException e) {
+                // The node has closed or an item has not stopped. The session's end releases what is left.
+            }
+        };
+    }
+
+    @Override
+    public Runnable beginDrain() {
+        return beginStop(null);
     }
 }

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
+import io.zab.recipes.internal.process.BackgroundWork;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.Scope;
 import io.zab.recipes.internal.process.StateListener;
@@ -17,15 +18,11 @@ import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
 import io.zab.recipes.work.Worker;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The work group handles and the workers of one node. */
@@ -49,29 +46,8 @@ public final class WorkGroups implements StateListener {
         return new Handle(name, Objects.requireNonNull(options, "options"), scope);
     }
 
-    /**
-     * Drains this node's workers, and waits for each until its stop timeout. The caller must not hold the monitor.
-     *
-     * @param limit ends the wait earlier, unless it is null
-     */
-    public void drainAll(Scope scope, @Nullable Duration limit) {
-        List<LocalWorker> all = process.callLocked(() -> workers.values().stream()
-                .filter(worker -> scope.covers(worker.scope))
-                .toList());
-        long began = process.scheduler().now();
-        all.forEach(Worker::close);
-        for (LocalWorker worker : all) {
-            long timeout = Math.min(worker.stopTimeout.toNanos(), limit == null ? Long.MAX_VALUE : limit.toNanos());
-            try {
-                if (!worker.callingThreads.contains(Thread.currentThread())) {
-                    worker.drain().get(began + timeout - process.scheduler().now(), TimeUnit.NANOSECONDS);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException e) {
-                // The node has closed or an item has not stopped. The session's end releases what is left.
-            }
-        }
+    public List<BackgroundWork> all() {
+        return List.copyOf(workers.values());
     }
 
     @Override
