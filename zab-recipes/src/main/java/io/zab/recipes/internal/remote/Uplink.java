@@ -6,7 +6,6 @@ import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.View;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,48 +14,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a client attached to a server that has a quorum. While its server passes no barrier, it asks the server of its
- * standby link, then dials further ones, and moves to the first that passes one. The standby link is opened in advance,
- * because the handshakes of all clients of a failed server can take longer than a lease.
+ * Keeps a client attached to a server that has a quorum, and owns the link in use. While its server passes no barrier, it
+ * asks {@link Standby}, then {@link Dials}, and moves to the first server that passes one.
  */
-final class Uplink {
+final class Uplink implements ServerLink.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     /** Time is counted in ticks: this many per lease, or per default lease if that is shorter. */
-    private static final int TICKS_PER_LEASE = 24;
+    static final int TICKS_PER_LEASE = 24;
+
+    static final int SILENCE_TICKS = TICKS_PER_LEASE / 3;
+
+    /** A link that waits this long for a welcome has failed. */
+    static final int WELCOME_TICKS = 2 * TICKS_PER_LEASE;
 
     private static final int PING_TICKS = 4;
-    private static final int SILENCE_TICKS = TICKS_PER_LEASE / 3;
-    private static final int SLOW_DIAL_TICKS = 4;
-    private static final int ATTEMPT_TICKS = 2 * TICKS_PER_LEASE;
-    private static final int ATTEMPTS_MAX = 10;
-    private static final int STANDBY_HEAD_START_TICKS = 4;
-    private static final int STANDBY_BACKOFF_TICKS_MAX = 10 * TICKS_PER_LEASE;
-
-    /**
-     * So many of the oldest attempts are not dropped for newer ones. All handshakes may be slow, and a balancer may have
-     * sent several in a row to a frozen server.
-     */
-    private static final int ATTEMPTS_KEPT = 6;
-
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The state of the link in use. A move leads from any state to {@code ATTACHING}, and a failure to {@code CLOSED}. */
+    private enum State {
+        /** There is no link. */
+        CLOSED,
+        /** The client awaits its views. */
+        ATTACHING,
+        /** The views are late, so the client looks for another server. A part of them leads back to {@code ATTACHING}. */
+        OVERDUE,
+        /** The server passes barriers. */
+        ATTACHED,
+        /** No barrier has passed lately, so the client looks for another server. One leads back to {@code ATTACHED}. */
+        SILENT
+    }
+
     private final RemoteHost host;
-    private final Link.Dialer dialer;
+    private final Standby standby;
+    private final Dials dials;
     private final long tickNanos;
-    private final List<Attempt> attempts = new ArrayList<>();
+
+    private State state = State.CLOSED;
 
     /** The only link whose views count. */
-    private @Nullable Attempt chosen;
+    private @Nullable ServerLink link;
 
-    /** A link to another server. It is not among the attempts. */
-    private @Nullable Attempt standby;
-
-    private long standbyDialTick;
-    private int standbyBackoffTicks;
-    private boolean readingToken;
-
-    private boolean attached;
+    private List<View> parts = new ArrayList<>();
+    private int server;
     private String cluster = "";
     private long identity;
     private long generation;
@@ -66,7 +66,6 @@ final class Uplink {
     private long ticks;
     private long heardTick;
     private long pingTick;
-    private long dialTick = -SLOW_DIAL_TICKS;
     private long servedTick;
     private long readyUntil;
     private long nextWarningAt;
@@ -76,22 +75,27 @@ final class Uplink {
 
     Uplink(RemoteHost host, Link.Dialer dialer) {
         this.host = host;
-        this.dialer = dialer;
+        this.standby = new Standby(host, dialer);
+        this.dials = new Dials(host, dialer);
         this.tickNanos =
                 Math.min(host.settings.lease().toNanos(), ClientSettings.DEFAULT_LEASE.toNanos()) / TICKS_PER_LEASE;
     }
 
     boolean isAttached() {
-        return attached;
+        return state == State.ATTACHED || state == State.SILENT;
     }
 
     /** While this is false, new commands stay in the client, where their outcome cannot become unknown. */
     boolean isAnswering() {
-        return attached && !isSilent();
+        return state == State.ATTACHED;
     }
 
-    private boolean isSilent() {
-        return ticks - heardTick >= (long) SILENCE_TICKS * Math.max(1, unfinishedAttaches);
+    boolean needsServer() {
+        return state != State.ATTACHING && state != State.ATTACHED;
+    }
+
+    long ticks() {
+        return ticks;
     }
 
     String problem() {
@@ -101,7 +105,7 @@ final class Uplink {
     ClientHealth health() {
         boolean ready = host.process().scheduler().now() < readyUntil;
         return new ClientHealth(
-                attached && chosen != null ? chosen.link.address() : null,
+                isAttached() && link != null ? link.address() : null,
                 ready ? null : problem(),
                 refused,
                 wrongCluster,
@@ -114,13 +118,13 @@ final class Uplink {
 
     /** Drops the frame unless the client is attached. */
     void send(byte[] frame) {
-        if (attached && chosen != null) {
-            chosen.link.send(frame);
+        if (isAttached() && link != null) {
+            link.send(frame);
         }
     }
 
     void sendBarrier(long number) {
-        if (attached) {
+        if (isAttached()) {
             pingTick = ticks;
             send(new Frame.Barrier(number));
         }
@@ -131,336 +135,185 @@ final class Uplink {
             return;
         }
         host.process().scheduler().after(tickNanos, this::tick);
-        boolean wasSilent = isSilent();
         ticks++;
-        if (chosen != null && isSilent() && !wasSilent) {
-            problem = chosen.link.address() + " does not answer, or has no quorum";
+        if (link != null) {
+            if (!needsServer() && ticks - heardTick >= (long) SILENCE_TICKS * Math.max(1, unfinishedAttaches)) {
+                state = state == State.ATTACHED ? State.SILENT : State.OVERDUE;
+                problem = link.address() + " does not answer, or has no quorum";
+            }
+            if (ticks - pingTick >= PING_TICKS) {
+                pingTick = ticks;
+                link.send(new Frame.Barrier(0));
+            }
         }
-        if (chosen != null && ticks - pingTick >= PING_TICKS) {
-            pingTick = ticks;
-            chosen.link.send(Frames.encode(new Frame.Barrier(0)));
-        }
-        if (!attempts.isEmpty() && ticks - attempts.get(0).askedTick >= ATTEMPT_TICKS) {
-            attempts.get(0).fail("it did not answer");
-        }
-        keepStandby();
+        dials.tick();
+        standby.tick();
         dialIfNeeded();
     }
 
-    private void keepStandby() {
-        if (standby == null) {
-            if (isAnswering() && ticks >= standbyDialTick) {
-                standby = new Attempt(true);
-            }
-        } else if (ticks - standby.askedTick >= ATTEMPT_TICKS) {
-            standby.fail("it did not answer");
-        } else if (ticks - standby.askedTick >= TICKS_PER_LEASE && !standby.awaitsWelcome) {
-            standby.askAgain();
-            dropIfTokenChanged(standby);
-        }
+    void close() {
+        dials.closeAll();
+        closeLink();
+        standby.close();
+        readyUntil = 0;
+        problem = "the client is closed";
     }
 
-    /** The token may be in a file on a stalled disk, so it is read without the monitor that renewals need. */
-    private void dropIfTokenChanged(Attempt checked) {
-        if (readingToken) {
-            return;
+    private void closeLink() {
+        if (link != null) {
+            link.close();
         }
-        readingToken = true;
-        host.dispatchInternal(() -> {
-            String current = host.settings.token().get();
-            host.process().runLocked(() -> {
-                readingToken = false;
-                if (checked.equals(standby) && isAnswering() && !checked.token.equals(current)) {
-                    checked.drop();
-                }
-            });
-        });
+        link = null;
+        parts = new ArrayList<>();
+        state = State.CLOSED;
     }
 
-    /** Lets a failover end first, and spreads the handshakes of many clients over a lease. */
-    private void postponeStandby() {
-        standbyDialTick = ticks + TICKS_PER_LEASE + Math.floorMod(host.settings.processId(), TICKS_PER_LEASE);
-        standbyBackoffTicks = 1;
-    }
+    // ---- Finding a server
 
-    private boolean needsServer() {
-        return chosen == null || isSilent();
-    }
-
-    private void dialIfNeeded() {
-        if (!needsServer()) {
-            return;
-        }
-        if (standby != null) {
-            standby.askAgain();
-        }
-        if (standby != null && standby.server != 0 && ticks - standby.askedTick < STANDBY_HEAD_START_TICKS) {
-            return;
-        }
-        // Haste pays only while a lease can be saved, or to skip a dead address at the start.
-        boolean hurry = ticks - servedTick <= TICKS_PER_LEASE && (attachments > 0 || attempts.isEmpty());
-        if (ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS)
-                && attempts.stream().noneMatch(each -> each.link.awaitsProcess())) {
-            dialTick = ticks;
-            dial();
-            // Among many clients, a balancer sends a few to a frozen server time after time.
-            if (hurry && attempts.size() > 3 && ticks - servedTick >= 2 * SILENCE_TICKS) {
-                dial();
+    void dialIfNeeded() {
+        if (needsServer()) {
+            standby.ask();
+            if (!standby.hasHeadStart()) {
+                dials.dialIfDue(ticks - servedTick, attachments > 0);
             }
         }
     }
 
-    private void dial() {
-        if (attempts.size() == ATTEMPTS_MAX) {
-            attempts.get(ATTEMPTS_KEPT).drop();
+    boolean isOtherServerOfCluster(Frame.Welcome welcome) {
+        return welcome.server() != server && welcome.cluster().equals(cluster);
+    }
+
+    boolean foundWrongCluster() {
+        return wrongCluster;
+    }
+
+    /** Returns whether the client may use this server. If not, it has failed the link or stopped the client. */
+    boolean checkCluster(ServerLink candidate, Frame.Welcome welcome) {
+        if (attachments > 0 && !welcome.cluster().equals(cluster)) {
+            host.stopBecauseReplaced(candidate.address());
+            return false;
         }
-        attempts.add(new Attempt(false));
+        wrongCluster = candidate.isBehind(welcome);
+        if (wrongCluster) {
+            candidate.fail(
+                    "its cluster is behind the one that this client has used, so fencing tokens would go back. Check zab.servers, or restart this process");
+        }
+        return !wrongCluster;
+    }
+
+    /** Takes over a link that its owner has given up, and attaches through it. */
+    void moveTo(ServerLink next, Frame.Welcome welcome) {
+        cluster = welcome.cluster();
+        server = welcome.server();
+        standby.closeIfAt(server);
+        dials.closeAll();
+        closeLink();
+        link = next;
+        next.passTo(this);
+        state = State.ATTACHING;
+        heardTick = ticks;
+        unfinishedAttaches = Math.min(Dials.LINKS_MAX, unfinishedAttaches + 1);
+        host.setLimits(welcome.payloadBytesMax(), welcome.commandWindowBytes());
+        next.send(new Frame.Attach(host.settings.secret(), identity, ++generation));
+    }
+
+    /** Fails a link that its server has ended, other than the standby link. */
+    void onBye(ServerLink from, Frame.Bye bye) {
+        refused = bye.reason() == Frame.Reason.REFUSED;
+        problem = from.address() + ": " + bye.message();
+        from.fail(bye.message());
+        if (attachments == 0 && bye.isForHeldUpgrade()) {
+            host.onUpgradeHeld(from.address() + ": " + bye.message());
+        }
+    }
+
+    void reportFailedDial(ServerLink failed, String cause) {
+        noteProblem(failed, cause);
+        long now = host.process().scheduler().now();
+        if (now >= nextWarningAt && (refused || ticks - servedTick > SILENCE_TICKS)) {
+            nextWarningAt = now + WARNING_GAP_NANOS;
+            LOG.warn("This client has no server, and keeps trying. {}", problem);
+        }
+    }
+
+    private void noteProblem(ServerLink failed, String cause) {
+        // A refusal explains more than another server that is down.
+        problem = refused ? problem : failed.address() + ": " + cause;
+    }
+
+    // ---- The link in use
+
+    @Override
+    public boolean onFrame(ServerLink from, Frame frame, int bytes) {
+        if (frame instanceof Frame.Bye bye) {
+            identity += bye.reason() == Frame.Reason.NEW_IDENTITY ? 1 : 0;
+            onBye(from, bye);
+        } else if (frame instanceof Frame.Part part) {
+            parts.addAll(part.views());
+            if (!isAttached()) {
+                state = State.ATTACHING;
+                heardTick = ticks;
+            }
+        } else if (isAttached()) {
+            return deliver(frame, bytes);
+        } else if (frame instanceof Frame.Attached full) {
+            LOG.info("Connected to {} as client {}", from.address(), Peers.label(full.client()));
+            attachments++;
+            unfinishedAttaches = 0;
+            standby.postpone();
+            onServed();
+            host.onAttached(identity, full, withParts(full.views()));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean deliver(Frame frame, int bytes) {
+        if (frame instanceof Frame.Update update) {
+            host.mirror.update(update, withParts(update.views()));
+        } else if (frame instanceof Frame.Reply reply) {
+            host.commands.onOutcome(reply.number(), reply.result().value(), null);
+        } else if (frame instanceof Frame.Rejected rejected) {
+            host.commands.onRejected(rejected);
+        } else if (frame instanceof Frame.Answered answered) {
+            host.mirror.advanceTo(answered.zxid());
+            host.reads.onAnswered(answered, bytes);
+        } else if (frame instanceof Frame.Passed passed) {
+            onServed();
+            host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());
+            host.mirror.advanceTo(passed.zxid());
+            host.reads.onPassed(passed);
+            host.commands.pump();
+            host.describe();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private List<View> withParts(List<View> last) {
+        List<View> all = parts;
+        parts = new ArrayList<>();
+        all.addAll(last);
+        return all;
     }
 
     private void onServed() {
+        state = State.ATTACHED;
         heardTick = ticks;
         servedTick = ticks;
         readyUntil = host.process().scheduler().now() + TICKS_PER_LEASE * tickNanos;
         refused = false;
         wrongCluster = false;
-        List.copyOf(attempts).forEach(Attempt::drop);
+        dials.closeAll();
     }
 
-    private void dropAll() {
-        List.copyOf(attempts).forEach(Attempt::drop);
-        if (chosen != null) {
-            chosen.drop();
-        }
-    }
-
-    void close() {
-        dropAll();
-        if (standby != null) {
-            standby.drop();
-        }
-        readyUntil = 0;
-        problem = "the client is closed";
-    }
-
-    private final class Attempt implements Link.Listener {
-        final Link link;
-        long askedTick = ticks;
-
-        /** The server's id; 0 until this is a working standby link or the chosen one. */
-        int server;
-
-        private final String token = host.settings.token().get();
-        private boolean awaitsWelcome = true;
-        private long seenBefore = host.mirror.zxid();
-        private List<View> parts = new ArrayList<>();
-        private boolean dropped;
-
-        Attempt(boolean asStandby) {
-            ClientSettings settings = host.settings;
-            link = dialer.dial(this);
-            link.send(Frames.encode(new Frame.Hello(
-                    Frame.PROTOCOL,
-                    token,
-                    host.process().application(),
-                    settings.description(),
-                    settings.lease().toNanos(),
-                    asStandby)));
-        }
-
-        /** Asks the server of the standby link for another welcome, which shows that it still has a quorum. */
-        void askAgain() {
-            if (!awaitsWelcome) {
-                awaitsWelcome = true;
-                askedTick = ticks;
-                seenBefore = host.mirror.zxid();
-                link.send(Frames.encode(new Frame.Barrier(0)));
-            }
-        }
-
-        @Override
-        public void onFrame(byte[] bytes) {
-            try {
-                Frame frame = Frames.decode(bytes);
-                unlessDropped(() -> handle(frame, bytes.length));
-            } catch (IOException e) {
-                onClosed("it sent a malformed frame. Check that this is a zab server's client port");
-            }
-        }
-
-        @Override
-        public void onClosed(String cause) {
-            unlessDropped(() -> fail(cause));
-        }
-
-        /** It does not queue with the application's threads, because they could delay a renewal. */
-        private void unlessDropped(Runnable action) {
-            try {
-                synchronized (host.process()) {
-                    if (!dropped) {
-                        action.run();
-                    }
-                }
-            } catch (RuntimeException | Error e) {
-                // The views may be half installed, so the holds must not stay valid.
-                host.process().close("the client failed with " + e);
-                host.fail(e);
-            }
-        }
-
-        private void handle(Frame frame, int bytes) {
-            if (frame instanceof Frame.Bye bye) {
-                onBye(bye);
-            } else if (!equals(chosen)) {
-                if (frame instanceof Frame.Welcome welcome) {
-                    onWelcome(welcome);
-                } else {
-                    failOn(frame);
-                }
-            } else if (frame instanceof Frame.Part part) {
-                heardTick = attached ? heardTick : ticks;
-                parts.addAll(part.views());
-            } else if (!attached) {
-                if (frame instanceof Frame.Attached full) {
-                    onAttached(full);
-                } else {
-                    failOn(frame);
-                }
-            } else if (frame instanceof Frame.Update update) {
-                host.mirror.update(update, withParts(update.views()));
-            } else if (frame instanceof Frame.Reply reply) {
-                host.commands.onOutcome(reply.number(), reply.result().value(), null);
-            } else if (frame instanceof Frame.Rejected rejected) {
-                host.commands.onRejected(rejected);
-            } else if (frame instanceof Frame.Answered answered) {
-                host.mirror.advanceTo(answered.zxid());
-                host.reads.onAnswered(answered, bytes);
-            } else if (frame instanceof Frame.Passed passed) {
-                onServed();
-                host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());
-                host.mirror.advanceTo(passed.zxid());
-                host.reads.onPassed(passed);
-                host.commands.pump();
-                host.describe();
-            } else {
-                failOn(frame);
-            }
-        }
-
-        private List<View> withParts(List<View> last) {
-            List<View> all = parts;
-            parts = new ArrayList<>();
-            all.addAll(last);
-            return all;
-        }
-
-        private void onWelcome(Frame.Welcome welcome) {
-            awaitsWelcome = false;
-            if (!equals(standby) || needsServer()) {
-                choose(welcome);
-            } else if (chosen != null
-                    && welcome.server() != chosen.server
-                    && welcome.cluster().equals(cluster)) {
-                server = welcome.server();
-            } else {
-                drop();
-            }
-        }
-
-        private void choose(Frame.Welcome welcome) {
-            if (attachments > 0 && !welcome.cluster().equals(cluster)) {
-                host.stopBecauseReplaced(link.address());
-                return;
-            }
-            wrongCluster = welcome.zxid() < seenBefore;
-            if (wrongCluster) {
-                fail(
-                        "its cluster is behind the one that this client has used, so fencing tokens would go back. Check zab.servers, or restart this process");
-                return;
-            }
-            cluster = welcome.cluster();
-            server = welcome.server();
-            if (equals(standby)) {
-                standby = null;
-            } else if (standby != null && standby.server == server) {
-                standby.drop();
-            }
-            attempts.remove(this);
-            dropAll();
-            chosen = this;
-            heardTick = ticks;
-            unfinishedAttaches = Math.min(ATTEMPTS_MAX, unfinishedAttaches + 1);
-            host.setLimits(welcome.payloadBytesMax(), welcome.commandWindowBytes());
-            link.send(Frames.encode(new Frame.Attach(host.settings.secret(), identity, ++generation)));
-        }
-
-        private void onAttached(Frame.Attached full) {
-            LOG.info("Connected to {} as client {}", link.address(), Peers.label(full.client()));
-            attached = true;
-            attachments++;
-            unfinishedAttaches = 0;
-            postponeStandby();
-            onServed();
-            host.onAttached(identity, full, withParts(full.views()));
-        }
-
-        private void onBye(Frame.Bye bye) {
-            if (!equals(standby)) {
-                identity += bye.reason() == Frame.Reason.NEW_IDENTITY && equals(chosen) ? 1 : 0;
-                refused = bye.reason() == Frame.Reason.REFUSED;
-                problem = link.address() + ": " + bye.message();
-            }
-            fail(bye.message());
-            if (attachments == 0 && bye.isForHeldUpgrade()) {
-                host.onUpgradeHeld(link.address() + ": " + bye.message());
-            }
-        }
-
-        private void failOn(Frame frame) {
-            fail("it sent an unexpected " + frame.getClass().getSimpleName());
-        }
-
-        void fail(String cause) {
-            if (!equals(standby) || wrongCluster) {
-                report(cause);
-            } else if (server == 0 && standbyBackoffTicks > ATTEMPT_TICKS) {
-                LOG.warn(
-                        "This client cannot open a standby connection, and keeps trying. {}: {}",
-                        link.address(),
-                        cause);
-            }
-            drop();
-            dialIfNeeded();
-        }
-
-        private void report(String cause) {
-            // A refusal explains more than another server that is down.
-            problem = refused ? problem : link.address() + ": " + cause;
-            long now = host.process().scheduler().now();
-            if (equals(chosen)) {
-                LOG.info("The connection to {} has ended: {}", link.address(), cause);
-            } else if (now >= nextWarningAt && (refused || ticks - servedTick > SILENCE_TICKS)) {
-                nextWarningAt = now + WARNING_GAP_NANOS;
-                LOG.warn("This client has no server, and keeps trying. {}", problem);
-            }
-        }
-
-        void drop() {
-            dropped = true;
-            link.close();
-            attempts.remove(this);
-            if (equals(chosen)) {
-                chosen = null;
-                attached = false;
-            } else if (equals(standby)) {
-                standby = null;
-                if (server != 0) {
-                    postponeStandby();
-                } else {
-                    // There may be no other server, as behind one forwarded port.
-                    standbyBackoffTicks = Math.min(2 * standbyBackoffTicks, STANDBY_BACKOFF_TICKS_MAX);
-                    standbyDialTick = Math.max(standbyDialTick, ticks + standbyBackoffTicks);
-                }
-            }
-        }
+    @Override
+    public void onFailed(ServerLink from, String cause) {
+        noteProblem(from, cause);
+        LOG.info("The connection to {} has ended: {}", from.address(), cause);
+        closeLink();
+        dialIfNeeded();
     }
 }

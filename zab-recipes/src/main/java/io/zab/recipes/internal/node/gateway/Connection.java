@@ -5,9 +5,6 @@ import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.StorageLowException;
-import io.zab.Zxid;
-import io.zab.recipes.internal.format.Checks;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
@@ -24,28 +21,19 @@ import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.Clients;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's end of one link: the handshake, the client's commands and its read barriers. */
+/** A server's end of one link. After the {@link Handshake}, it serves the client's commands and read barriers. */
 final class Connection implements Gateway.Accepted {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.recipes.internal.remote.Gateway");
-
-    private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long STANDBY_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
     /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
     private static final int BEHIND_BYTES_MAX = 4 << 20;
@@ -54,26 +42,17 @@ final class Connection implements Gateway.Accepted {
     private static final int REFUTE_BYTES_MAX = 64;
 
     private enum Phase {
-        NEW,
-        AUTHENTICATED,
-        WELCOMED,
-        ATTACHING,
+        HANDSHAKE,
         ATTACHED,
         CLOSED
     }
-
-    /** What exists once the token is accepted. */
-    private record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {}
 
     private final Gateway gateway;
     private final RecipeNode node;
     private final RecipeProcess process;
     private final Link link;
-    private volatile @Nullable Caller caller;
-    private volatile boolean standby;
-    private volatile Runnable onAttach = () -> {};
-    private Phase phase = Phase.NEW;
-    private String key = "";
+    private final Handshake handshake;
+    private Phase phase = Phase.HANDSHAKE;
     private int id;
     private long generation;
     private long silentNanos;
@@ -88,6 +67,7 @@ final class Connection implements Gateway.Accepted {
         this.node = gateway.node;
         this.process = gateway.process;
         this.link = link;
+        this.handshake = new Handshake(gateway, this);
     }
 
     @Override
@@ -97,20 +77,20 @@ final class Connection implements Gateway.Accepted {
 
     @Override
     public boolean isStandby() {
-        return standby;
+        return handshake.isStandby();
     }
 
     @Override
     public void onAttach(Runnable action) {
-        onAttach = action;
+        handshake.onAttach(action);
     }
 
     private boolean isAuthenticated() {
-        return caller != null;
+        return handshake.isAuthenticated();
     }
 
-    private Caller caller() {
-        return Objects.requireNonNull(caller);
+    private Handshake.Caller caller() {
+        return handshake.caller();
     }
 
     boolean isAttached() {
@@ -118,7 +98,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     String key() {
-        return key;
+        return handshake.key();
     }
 
     int id() {
@@ -148,15 +128,8 @@ final class Connection implements Gateway.Accepted {
 
     /** Returns false if the frame breaks the protocol. */
     private boolean handle(Frame frame, int bytes) {
-        if (phase == Phase.NEW && frame instanceof Frame.Hello hello) {
-            authenticate(hello);
-        } else if (phase == Phase.WELCOMED && frame instanceof Frame.Attach attach) {
-            attach(attach);
-        } else if (phase == Phase.WELCOMED && standby && frame instanceof Frame.Barrier) {
-            phase = Phase.AUTHENTICATED;
-            gateway.awaitBatchedBarrier(this);
-        } else if (phase != Phase.ATTACHED) {
-            return phase == Phase.ATTACHING && frame.equals(new Frame.Barrier(0));
+        if (phase != Phase.ATTACHED) {
+            return phase == Phase.HANDSHAKE && handshake.handle(frame);
         } else if (frame instanceof Frame.Command command) {
             return submit(command);
         } else if (frame instanceof Frame.Refute refute) {
@@ -170,109 +143,18 @@ final class Connection implements Gateway.Accepted {
         return true;
     }
 
-    // ---- The handshake
-
-    private void authenticate(Frame.Hello hello) {
-        Rights rights = gateway.tokens.apply(hello.token());
-        if (rights == null) {
-            close(
-                    Frame.Reason.REFUSED,
-                    "the server has no such client token. Check zab.token and the server's token file");
-            return;
-        }
-        Refusal refusal = Checks.first(
-                Checks.range("the protocol version", hello.protocol(), 1, Integer.MAX_VALUE),
-                Frames.checkLease(hello.leaseNanos()),
-                rights.checkApplication(hello.application()));
-        if (refusal != null) {
-            close(Frame.Reason.REFUSED, refusal.message());
-            return;
-        }
-        Admission.Inlet commands = gateway.admission.open(rights);
-        if (commands == null && !hello.standby()) {
-            gateway.closeOneStandby(rights);
-            commands = gateway.admission.open(rights);
-        }
-        if (commands == null) {
-            close(
-                    Frame.Reason.UNAVAILABLE,
-                    "the token has " + rights.connectionsMax() + " connections to this server, which is its limit");
-            return;
-        }
-        caller = new Caller(
-                hello,
-                rights,
-                commands,
-                new Answers(gateway, this, rights),
-                Instant.ofEpochMilli(process.host().wallMillis()));
-        standby = hello.standby();
-        phase = Phase.AUTHENTICATED;
-        gateway.awaitBarrier(this);
-    }
-
-    private void welcome(long zxid) {
-        String cluster = gateway.clusterId.get();
-        if (cluster == null) {
-            close(Frame.Reason.UNAVAILABLE, "the server is not ready: it is still joining its cluster");
-        } else if (process.isActive(Feature.CLIENTS)) {
-            phase = Phase.WELCOMED;
-            send(new Frame.Welcome(
-                    Frame.PROTOCOL,
-                    cluster,
-                    process.settings().self().value(),
-                    zxid,
-                    payloadBytesMax(),
-                    caller().commands().windowBytes()));
-        } else {
-            process.host().requestVersion();
-            close(
-                    Frame.Reason.UNAVAILABLE,
-                    "the cluster cannot serve clients yet, because "
-                            + process.host().describeInactiveVersion());
-        }
-    }
-
-    private int payloadBytesMax() {
+    int payloadBytesMax() {
         return process.settings().payloadBytesMax().getAsInt() - ClientCommand.FORWARD_BYTES;
     }
 
-    private void attach(Frame.Attach attach) {
-        phase = Phase.ATTACHING;
-        standby = false;
-        onAttach.run();
-        generation = attach.generation();
-        key = hash(attach.secret() + "/" + attach.identity());
-        List<String> namespaces = caller().rights().namespaces();
-        var command =
-                new ClientCommand.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);
-        gateway.admission.urgently(this, command, (result, failure) -> {
-            if (result instanceof Refusal refusal) {
-                close(
-                        refusal.equals(Clients.FEWER_NAMESPACES) ? Frame.Reason.NEW_IDENTITY : Frame.Reason.UNAVAILABLE,
-                        refusal.message());
-            } else if (result instanceof Long client) {
-                id = client.intValue();
-                closeIfReplaced();
-                if (phase == Phase.ATTACHING) {
-                    sendFullView();
-                }
-            } else {
-                close(Frame.Reason.UNAVAILABLE, "the server could not attach the client: " + failure);
-            }
-        });
-    }
-
-    /** The log stores only this hash, so that a reader of the log cannot take a client's place. */
-    private static String hash(String secret) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
+    /** Ends the handshake, and sends all views unless the link has been closed or replaced. */
+    void onAttached(int client, long attachedGeneration) {
+        id = client;
+        generation = attachedGeneration;
+        closeIfReplaced();
+        if (phase == Phase.CLOSED) {
+            return;
         }
-    }
-
-    private void sendFullView() {
         phase = Phase.ATTACHED;
         Clients clients = node.state().clients();
         long applied = Objects.requireNonNull(clients.get(id)).applied();
@@ -376,18 +258,13 @@ final class Connection implements Gateway.Accepted {
         long covered = lastBarrier;
         int queries = caller().answers().awaitingBarrier();
         return (reached, failure) -> {
-            if (phase == Phase.AUTHENTICATED && reached instanceof Zxid zxid) {
-                welcome(Math.max(zxid.value(), node.state().zxid()));
-            } else if (phase == Phase.AUTHENTICATED && !standby) {
-                close(
-                        Frame.Reason.UNAVAILABLE,
-                        "the server is not ready: "
-                                + Objects.requireNonNullElse(process.host().notReadyReason(), "it has no quorum"));
+            if (phase == Phase.HANDSHAKE) {
+                handshake.onBarrierEnded(reached);
             } else if (isAttached() && failure == null) {
                 int window = caller().commands().windowBytes();
                 send(new Frame.Passed(covered, node.state().zxid(), payloadBytesMax(), window));
                 caller().answers().onBarrierPassed(queries);
-            } else if (isAttached() || phase == Phase.AUTHENTICATED) {
+            } else if (isAttached()) {
                 gateway.awaitBarrier(this);
             }
         };
@@ -445,8 +322,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     void countSilence(long nanos) {
-        long unattached = standby ? STANDBY_SILENCE_NANOS : HANDSHAKE_NANOS;
-        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : unattached;
+        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : handshake.silenceLimitNanos();
         if (maySend() && silentNanos >= limit) {
             close(Frame.Reason.UNAVAILABLE, "the client was silent for " + limit / 1_000_000 + " ms");
         }
