@@ -31,6 +31,8 @@ public final class ScriptedClient {
     public final Engine zab;
     public String token;
 
+    public int tokenReadsUnderMonitor;
+
     /** The gateway that it dials next. */
     public Supplier<Gateway> server;
 
@@ -54,7 +56,7 @@ public final class ScriptedClient {
                 node,
                 this::dial,
                 new ClientSettings(
-                        () -> token,
+                        this::readToken,
                         new UUID(0, process),
                         process << 32,
                         ScriptedCluster.LEASE,
@@ -62,6 +64,11 @@ public final class ScriptedClient {
                         false,
                         firstToken.equals("any") ? "" : "host 1.0"));
         zab = host.engine();
+    }
+
+    private String readToken() {
+        tokenReadsUnderMonitor += zab != null && Thread.holdsLock(zab.process()) ? 1 : 0;
+        return token;
     }
 
     private Link dial(Link.Listener listener) {

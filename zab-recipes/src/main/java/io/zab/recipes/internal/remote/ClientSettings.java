@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * The settings of a client.
  *
- * @param token called for each connection under the monitor, and every few seconds without it
+ * @param token called for each connection and every few seconds, but never under the monitor
  * @param secret securely random, and new in each process. It proves the client's identity when it changes servers
  * @param processId another random number, which is not secret
  * @param description the host, a space and the release, for the list of instances; empty to stay out of that list

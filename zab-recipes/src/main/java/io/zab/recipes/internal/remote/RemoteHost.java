@@ -48,6 +48,7 @@ public final class RemoteHost implements RecipeHost {
     final Mirror mirror = new Mirror(this);
     final Commands commands = new Commands(this);
     final Reads reads = new Reads(this);
+    final TokenReader tokens;
     final Uplink uplink;
 
     private final RecipeProcess process;
@@ -64,6 +65,7 @@ public final class RemoteHost implements RecipeHost {
         Checks.require(Frames.checkLease(Checks.nanos(settings.lease())));
         this.platform = platform;
         this.settings = settings;
+        this.tokens = new TokenReader(this, settings.token().get());
         this.uplink = new Uplink(this, dialer);
         this.process = new RecipeProcess(this, mirror);
         this.engine = new Engine(process);

@@ -18,8 +18,8 @@ final class ServerLink implements Link.Listener {
 
     private final RemoteHost host;
     private final Link link;
-    private final String token;
     private Owner owner;
+    private String token = "";
     private long askedTick;
     private long seenZxid;
     private boolean closed;
@@ -29,8 +29,12 @@ final class ServerLink implements Link.Listener {
         this.host = host;
         this.owner = owner;
         noteQuestion();
-        token = host.settings.token().get();
         link = dialer.dial(this);
+        host.tokens.read(current -> greet(current, standby));
+    }
+
+    private void greet(String current, boolean standby) {
+        token = current;
         send(new Frame.Hello(
                 Frame.PROTOCOL,
                 token,

@@ -35,7 +35,6 @@ final class Standby implements ServerLink.Owner {
     private int server;
     private long dialTick;
     private int backoffTicks;
-    private boolean readingToken;
 
     Standby(RemoteHost host, Link.Dialer dialer) {
         this.host = host;
@@ -69,20 +68,11 @@ final class Standby implements ServerLink.Owner {
         return link != null && state == State.ASKED && link.ticksSinceAsked() < HEAD_START_TICKS;
     }
 
-    /** The token may be in a file on a stalled disk, so it is read without the monitor that renewals need. */
     private void closeIfTokenChanged(ServerLink checked) {
-        if (readingToken) {
-            return;
-        }
-        readingToken = true;
-        host.dispatchInternal(() -> {
-            String current = host.settings.token().get();
-            host.process().runLocked(() -> {
-                readingToken = false;
-                if (checked.equals(link) && host.uplink.isAnswering() && !checked.usesToken(current)) {
-                    close();
-                }
-            });
+        host.tokens.read(current -> {
+            if (checked.equals(link) && host.uplink.isAnswering() && !checked.usesToken(current)) {
+                close();
+            }
         });
     }
 

@@ -136,6 +136,7 @@ final class Uplink implements ServerLink.Owner {
         }
         host.process().scheduler().after(tickNanos, this::tick);
         ticks++;
+        host.tokens.stopWaiting();
         if (link != null) {
             if (!needsServer() && ticks - heardTick >= (long) SILENCE_TICKS * Math.max(1, unfinishedAttaches)) {
                 state = state == State.ATTACHED ? State.SILENT : State.OVERDUE;

@@ -58,6 +58,30 @@ class ClientFailoverTest {
                 .containsExactly(1);
     }
 
+    @Test
+    void newLinkHasTheCurrentTokenWithoutAReadUnderTheMonitor() {
+        cluster.tokens.put("new", cluster.tokens.remove("any"));
+        client.token = "new";
+        AtomicInteger dialed = new AtomicInteger();
+        client.server = () -> {
+            dialed.incrementAndGet();
+            return cluster.node(3).gateway();
+        };
+        client.wire.reset();
+        cluster.await(counter.get());
+        assertThat(dialed).hasValue(1);
+        cluster.advance(TWO_LEASES);
+        assertThat(client.tokenReadsUnderMonitor).isZero();
+    }
+
+    @Test
+    void holdSurvivesAMoveWhileTheTokenCannotBeRead() {
+        cluster.node(2).callbacksBlocked = true;
+        client.wire.reset();
+        cluster.advance(TWO_LEASES);
+        assertThat(hold.isValid()).isTrue();
+    }
+
     /** Breaks the link, and returns the links that the client opens in half a lease. None of them is answered. */
     private List<ScriptedClient.Wire> dialUnanswered(boolean awaitsProcess) {
         List<ScriptedClient.Wire> dialed = new ArrayList<>();

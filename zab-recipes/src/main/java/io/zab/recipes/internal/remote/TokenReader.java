@@ -1,0 +1,41 @@
+package io.zab.recipes.internal.remote;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reads a client's token without the monitor that renewals need, because it may be in a file on a stalled disk. */
+final class TokenReader {
+    private final RemoteHost host;
+    private List<Consumer<String>> waiting = new ArrayList<>();
+    private String last;
+    private boolean reading;
+
+    TokenReader(RemoteHost host, String first) {
+        this.host = host;
+        this.last = first;
+    }
+
+    /** Passes the current token to the action later, under the monitor. */
+    void read(Consumer<String> action) {
+        waiting.add(action);
+        if (!reading) {
+            reading = true;
+            host.dispatchInternal(() -> {
+                String current = host.settings.token().get();
+                host.process().runLocked(() -> {
+                    reading = false;
+                    last = current;
+                    stopWaiting();
+                });
+            });
+        }
+    }
+
+    /** Passes the last known token to the waiting actions. Each tick calls this, so a slow read delays no failover. */
+    void stopWaiting() {
+        List<Consumer<String>> due = waiting;
+        waiting = new ArrayList<>();
+        due.forEach(action -> action.accept(last));
+    }
+}
