@@ -473,6 +473,10 @@ public final class ScriptedCluster {
         return START.plusNanos(now);
     }
 
+    public List<byte[]> records() {
+        return log.stream().map(each -> each.request().record()).toList();
+    }
+
     public int logSize() {
         return log.size();
     }
