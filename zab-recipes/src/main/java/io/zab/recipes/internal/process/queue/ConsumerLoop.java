@@ -183,7 +183,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         @Override
         protected byte[] command(ClaimId claim) {
             version = process.host().activeVersion();
-            return queue.consumerTake(claim, options.lease().toNanos());
+            return queue.take(claim, options.lease().toNanos(), true, true);
         }
 
         @Override
@@ -219,7 +219,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
                 super.onRefused(refusal);
                 return;
             }
-            queue.afterConflict(() -> {
+            queue.versionOne.afterConflict(() -> {
                 if (takes.contains(this)) {
                     process.claims().add(this);
                 }

@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.VersionGate;
 import java.util.HashSet;
@@ -58,12 +59,16 @@ public final class PreparedOffer {
         return Charges.ofRow(queue()) + valueBytes() + (key == null ? 0 : Charges.ofOfferKey(queue(), key.value()));
     }
 
+    private byte[] encode(QueueCommand.Offer named, boolean ownBounds, @Nullable Key sent) {
+        return Records.encode(QueueRecords.offer(named, ownBounds, sent, timeMillis));
+    }
+
     /** Submits the offer with the propose timeout. */
     public CompletableFuture<Long> submit() {
         if (key == null && timeMillis == null) {
-            return requests.offer(offer);
+            return requests.versionOne.offer(offer);
         }
-        byte[] record = requests.encodeOffer(offer, true, key, timeMillis);
+        byte[] record = encode(offer, true, key);
         return process.operation(completion -> process.proposeOrWait(record, completion), Long.class::cast);
     }
 
@@ -80,13 +85,12 @@ public final class PreparedOffer {
                         Integer.MAX_VALUE, Long.MAX_VALUE, requests.requested().maxAttempts())
                 : requests.offered();
         boolean ownBounds = process.isActive(Feature.CHANGED_QUEUE_OPTIONS);
-        Bounds named = ownBounds ? bounds : requests.boundsInUse();
+        Bounds named = ownBounds ? bounds : requests.versionOne.boundsInUse();
         if (!named.equals(bounds)) {
             process.host().requestVersion();
         }
         Key sent = key != null && unbounded ? new Key(key.value(), key.retentionNanos(), Integer.MAX_VALUE) : key;
-        return process.host()
-                .proposeWithoutDeadline(requests.encodeOffer(offer.with(named), ownBounds, sent, timeMillis), lane);
+        return process.host().proposeWithoutDeadline(encode(offer.with(named), ownBounds, sent), lane);
     }
 
     /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
@@ -109,7 +113,7 @@ public final class PreparedOffer {
 
     /** Throws if even an empty queue would not accept the offer. */
     public void requirePossible() {
-        int size = requests.encodeOffer(offer, true, key, timeMillis).length;
+        int size = encode(offer, true, key).length;
         int sizeMax = process.settings().payloadBytesMax().getAsInt();
         if (size > sizeMax) {
             throw new PayloadTooLargeException(

@@ -206,7 +206,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
         @Override
         protected byte[] command(ClaimId claim) {
-            return requests.take(claim, leaseNanos, queues());
+            return requests.take(claim, leaseNanos, queues(), false);
         }
 
         @Override
@@ -214,7 +214,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             if (refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {
                 super.onRefused(refusal);
             } else if (decide()) {
-                requests.afterConflict(this::continueWaiting);
+                requests.versionOne.afterConflict(this::continueWaiting);
             }
         }
 
