@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a release's own tests of the recipes, Zab and the starter, unchanged and in all tiers, against today's jars.
+# Runs a release's own tests of the recipes, Zab and the starter, in all tiers, against today's jars.
 # The tests are compiled against their release, like an application that only replaces its jars. excluded-tests.txt
 # lists those that do not run. The logs are in target/release-tests.
 #
@@ -48,12 +48,17 @@ run_tests() {
   cd "$work/$1"
   find src/test/java -name '*.java' >sources
   compile -cp "$old" @sources
-  # These classes wire up the internals for scenarios that call the public API, so they must match today's code.
-  # Tests that name the newest mount version are compiled again too, because javac has copied that constant.
+  # Tests that reach into the recipes' internals are adapted to their moves, and compiled again. So are the helpers that
+  # wire up those internals, in today's form.
+  local helpers=()
+  grep -rlE 'recipes\.internal|\.zab\(' --exclude-dir={internal,sim,consumer} --exclude=ScriptedJob.java \
+    src/test/java >adapted || true
   if [[ $1 == zab-recipes ]]; then
-    compile -cp "$new:target/test-classes" \
-      "$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/{ClientViews,Pipe}},job/ScriptedJob}.java \
-      $(grep -rlF ReplicatedState.VERSION --include="*Test.java" --exclude-dir={internal,sim} src/test/java)
+    helpers=("$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/{ClientViews,Pipe}},job/ScriptedJob}.java)
+  fi
+  if [[ -s adapted ]]; then
+    xargs sed -E -i -f "$root/compatibility/moved-internals.sed" <adapted
+    compile -cp "$new:target/test-classes" "${helpers[@]}" @adapted
   fi
   ln -s "$root/$1/target/classes" target/classes
   exec java "${jvm[@]}" -ea -Dzab.long.size=ci -cp "$PWD/target/test-classes:$PWD/src/test/resources:$new:$launcher" \
