@@ -11,16 +11,17 @@ s/^package .*;/& import io.zab.recipes.internal.format.command.Records;/
 
 s/\bRecipeClient\b/RecipeProcess/g
 s/\bRunnerClient\b/LocalRunner/g
+s/\bjob\.launcher\(/job.starter(/
 s/\bReplicatedState\.VERSION\b/Records.VERSION/g
 s/\b(timers|work)\.encode\(/Records.encode(/
 s/\bTimers\.Tick\b/io.zab.recipes.internal.format.command.Tick/
 s/\.overview\(name -> true\)/.overviewOf(io.zab.recipes.internal.format.Namespace.NONE, null)/
 
-# The state and the leader's duties belong to the node.
+# The state and the leader's duties belong to the node. The first line joins a call that spans three lines.
+/\.zab\(\w+\)$/{N;/\.client\(\)$/{N;s/\n\s*//g}}
 s/\.zab\((\w+)\)\.(queue|work)State\(\)/.node(\1).zab.\2State()/
 s/\.zab\((\w+)\)\.client\(\)\.(state|on[A-Z]\w+)\(/.node(\1).recipes.\2(/g
 s/\.zab\.client\(\)\.state\(/.recipes.state(/
 s/\.zab\.queueState\(\)/.recipes.parts().queues()/
 s/\.zab\.workState\(\)/.recipes.parts().work()/
-/\.zab\(\w+\)$/{N;N;s/\.zab\((\w+)\)\s+\.client\(\)\s+\.onPeerGone/.node(\1).recipes.onPeerGone/;s/\.zab\.client\(\)\.state\(/.recipes.state(/}
 s/\.client\(\)/.process()/g
