@@ -68,24 +68,26 @@ final class HeapCapacity {
         if (process.host().heapCapacity().isPresent()) {
             return;
         }
-        long[] allowances = state.allowances(storeBytes);
-        long remaining = measuredCredit;
+        long[] allowances = state.allowances();
         for (int i = 0; i < measuredAllowances.length; i++) {
-            remaining -= Math.max(0, measuredAllowances[i] - allowances[i]);
+            long removed = Math.max(0, measuredAllowances[i] - allowances[i]);
+            measuredAllowances[i] -= removed;
+            measuredCredit -= removed;
         }
         // The serial and the parallel collector keep only two thirds of the heap for old objects.
         long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 3 * 2)
                 - process.host().usedHeapBytes();
-        long shown = Math.min(
-                state.footprint() + storeBytes + room - estimate(),
-                Arrays.stream(allowances).sum());
-        if (shown > remaining) {
+        // An overwrite can use up the padding and half of the store's charge without growth, so neither shows room.
+        long charged = state.footprint() - state.usage().padding() + storeBytes / 2;
+        long shown =
+                Math.min(charged + room - estimate(), Arrays.stream(allowances).sum());
+        if (shown > measuredCredit) {
             measuredCredit = shown;
             measuredAllowances = allowances;
         }
         long step = estimate() / CREDIT_STEPS + 1;
         long before = credit;
-        credit = Math.max(0, Math.max(shown, remaining)) / step * step;
+        credit = Math.max(0, measuredCredit) / step * step;
         if (credit > before) {
             collectionGap = COLLECTION_GAP_MIN_NANOS;
             collectAt = Math.min(collectAt, process.scheduler().now() + collectionGap);
@@ -103,7 +105,7 @@ final class HeapCapacity {
                 || now < collectAt
                 || process.host().heapCapacity().isPresent()
                 || (heap() > QUICK_HEAP_BYTES && !mayPause)
-                || Arrays.stream(state.allowances(storeBytes)).sum() - credit < estimate() / 16) {
+                || Arrays.stream(state.allowances()).sum() - credit < estimate() / 16) {
             return;
         }
         collecting = true;

@@ -34,6 +34,7 @@ public final class HeapMonitor implements StateListener {
     /** The store's size is reported in steps of this part of the capacity, and the store may always take one step. */
     static final int STORE_STEPS = 32;
 
+    private final RecipeNode node;
     private final RecipeProcess process;
     private final ReplicatedState state;
     private final HeapCapacity capacity;
@@ -43,12 +44,16 @@ public final class HeapMonitor implements StateListener {
     private volatile long budgetBytes = Limits.TOTAL_BYTES;
     private volatile long votersCapacity = Budget.BYTES_MAX;
     private volatile boolean active;
+    /** Whether this process has been ready. It may then hold locks and serve clients. */
+    private volatile boolean served;
+
     private Scheduler.@Nullable Alarm nextCheck;
     private long checkedFootprint;
     private long warnAt;
     private long warnedBytes;
 
     HeapMonitor(RecipeNode node) {
+        this.node = node;
         this.process = node.process();
         this.state = node.state();
         this.capacity = new HeapCapacity(process, state);
@@ -91,6 +96,7 @@ public final class HeapMonitor implements StateListener {
         votersCapacity = state.budget().smallestHeap().capacity();
         warnIfNearlyFull(footprint, footprint - state.overhead());
         boolean activated = !active && state.has(Feature.BUDGET);
+        served |= activated && process.host().notReadyReason() == null;
         active |= activated;
         // The credit for removed rows must end before other data takes their place.
         if (activated || (capacity.hasCredit() && footprint < checkedFootprint - capacity.bytes() / 16)) {
@@ -135,11 +141,12 @@ public final class HeapMonitor implements StateListener {
         }
         if (process.host().notReadyReason() == null) {
             if (isNearlyFull()) {
-                capacity.collectIfDue(store, isUnready(), () -> checkAfter(0));
+                capacity.collectIfDue(store, isUnready() && !served && !node.isLeading(), () -> checkAfter(0));
             }
             if (active && !capacity.isCollecting()) {
                 reports.update(own(), new Heap(capacity.generousBytes(), store), isNearlyFull());
             }
+            served |= !isUnready();
         }
         checkAfter(isUnready() ? UNREADY_CHECK_NANOS : CHECK_NANOS);
     }
@@ -149,8 +156,10 @@ public final class HeapMonitor implements StateListener {
     }
 
     private boolean isUnready() {
+        HeapReports.Verdict verdict = reports.verdict();
         return active
-                && reports.verdict() != HeapReports.Verdict.FITS
+                && verdict != HeapReports.Verdict.FITS
+                && !(served && verdict == HeapReports.Verdict.UNKNOWN)
                 && isNearlyFull()
                 && process.host().voters().contains(process.settings().self().value());
     }
@@ -177,7 +186,7 @@ public final class HeapMonitor implements StateListener {
                         + " MiB safely. Remove data, or start the node with at least -Xmx" + capacity.heapMibFor(bytes)
                         + "m. For the whole budget of " + budgetBytes / MIB + " MiB it needs -Xmx"
                         + capacity.heapMibFor(budgetBytes + storeBytes.getAsLong())
-                        + "m";
+                        + "m. If you have measured that more fits, set zab.recipes.heap-capacity";
     }
 
     private void warnIfNearlyFull(long recipeBytes, long usedBytes) {

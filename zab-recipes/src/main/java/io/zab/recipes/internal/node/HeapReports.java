@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which heaps limit the cluster, and proposes that to the {@link Budget}.
  *
  * <p>A voter that most voters exceed never brings the limit down to the present state. It reports {@link Heap#TOO_SMALL}
- * instead. Once most voters are that small, they lower the limit, because the cluster would not survive their loss.
+ * instead. Once half of the voters are that small, they lower the limit, because the quorum would not survive their loss.
  */
 final class HeapReports {
     enum Verdict {
@@ -27,6 +27,9 @@ final class HeapReports {
 
     /** How long a small voter's heap counts while the voter is down. It must outlast a restart. */
     private static final long ABSENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** A small voter may lower the limit only if that leaves this part of its capacity free for new data. */
+    private static final int HEADROOM_DIVISOR = 16;
 
     private final RecipeNode node;
     private final RecipeProcess process;
@@ -62,7 +65,7 @@ final class HeapReports {
             // A voter that limits the cluster goes on doing so when the state fills its heap.
             boolean limits = verdict == Verdict.FITS && reported != null && !reported.equals(Heap.TOO_SMALL);
             boolean fits = limits
-                    || !nearlyFull
+                    || node.state().footprint() <= own.free() - own.capacity() / HEADROOM_DIVISOR
                     || (budget.limitWith(generous) >= budget.limit() && budget.holds(generous))
                     || isUsual(self, generous.capacity(), voters);
             verdict = fits ? Verdict.FITS : Verdict.TOO_SMALL;
@@ -87,7 +90,7 @@ final class HeapReports {
                                 > own.capacity() / HeapMonitor.STORE_STEPS;
     }
 
-    /** Returns whether most voters, including this peer, have at most this capacity or are too small. */
+    /** Returns whether half of the voters or more, including this peer, have at most this capacity or are too small. */
     private boolean isUsual(int peer, long capacity, Set<Integer> voters) {
         long small = voters.stream()
                 .filter(voter -> {
@@ -96,7 +99,7 @@ final class HeapReports {
                             || (heap != null && (heap.equals(Heap.TOO_SMALL) || heap.capacity() <= capacity));
                 })
                 .count();
-        return 2 * small > voters.size();
+        return 2 * small >= voters.size();
     }
 
     /** Forgets former voters, and small ones that are down. Release 0.5.0 also reported heaps that do not hold the state. */

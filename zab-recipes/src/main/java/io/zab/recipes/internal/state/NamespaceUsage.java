@@ -59,7 +59,7 @@ public final class NamespaceUsage {
     }
 
     /** Returns the heap that large values can waste. A region of 1 MiB holds only three values of 256 KiB. */
-    long padding() {
+    public long padding() {
         return padding;
     }
 }

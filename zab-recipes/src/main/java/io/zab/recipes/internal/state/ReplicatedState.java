@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,12 +253,10 @@ public final class ReplicatedState {
         return bytes;
     }
 
-    /** Returns the parts of the footprint and of the server's store that are guesses, always in the same order. */
-    public long[] allowances(long storeBytes) {
-        return LongStream.concat(
-                        charged.stream()
-                                .mapToLong(table -> Math.min(table.bytes(), (long) Charges.ROW_BYTES * table.size())),
-                        LongStream.of(usage.padding(), storeBytes / 2))
+    /** Returns what each table's rows are charged beyond their names and values, always in the same order. */
+    public long[] allowances() {
+        return charged.stream()
+                .mapToLong(table -> Math.min(table.bytes(), (long) Charges.ROW_BYTES * table.size()))
                 .toArray();
     }
 

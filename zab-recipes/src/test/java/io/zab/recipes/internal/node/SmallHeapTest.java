@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,7 +84,7 @@ class SmallHeapTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 480, 550})
+    @ValueSource(ints = {100, 480, 530})
     void canaryWithoutRoomIsNeverReadyAndLowersNoLimit(int capacityKib) {
         startAll(1000);
         fillTo(500, 10_000);
@@ -91,7 +92,7 @@ class SmallHeapTest {
         restart(3, capacityKib);
         assertThat(problem(3)).isPresent();
         cluster.advance(CHECKS);
-        assertThat(problem(3)).get().asString().contains("at least -Xmx");
+        assertThat(problem(3)).get().asString().contains("at least -Xmx", "zab.recipes.heap-capacity");
         fillTo(700, 10_000);
         cluster.node(3).connected = false;
         fillTo(2000, 10_000);
@@ -191,6 +192,60 @@ class SmallHeapTest {
     }
 
     @Test
+    void halfOfTheVotersLowerTheLimitBecauseTheQuorumNeedsThem() {
+        cluster.voters = Set.of(1, 2);
+        startAll(1000);
+        fillTo(500, 10_000);
+
+        deploy(2, 400);
+
+        assertThat(problem(2)).isEmpty();
+        assertThat(accepts(10)).isFalse();
+    }
+
+    @Test
+    void smallVoterThatHoldsTheStateIsReadyAfterALongAbsence() {
+        startAll(1000);
+        deploy(3, 400);
+        fillTo(340, 5000);
+        cluster.node(3).connected = false;
+        cluster.node(3).notReadyReason = "it has no leader";
+        cluster.advance(Duration.ofMinutes(6));
+
+        deploy(3, 400);
+
+        assertThat(problem(3)).isEmpty();
+        assertThat(state().budget().limitingVoter()).isEqualTo(3);
+    }
+
+    @Test
+    @Tag("long")
+    void largeHeapIsCollectedOnlyOnAFollowerThatHasNotServed() {
+        cluster = ScriptedCluster.atVersion(3);
+        startAll(65 * KIB);
+        for (int i = 0; i < 80_000; i++) {
+            var unused = cluster.zab(1).config().put("k" + i, new byte[0]);
+        }
+        cluster.run();
+        ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithStore(() -> 280L * KIB * KIB));
+        cluster.advance(CHECKS);
+
+        cluster.completeUpgrade();
+        for (int step = 0; step < 300; step++) {
+            assertThat(ALL).allMatch(id -> problem(id).isEmpty() && cluster.node(id).collections == 0);
+            cluster.advance(Duration.ofMillis(10));
+        }
+
+        for (int id : List.of(3, 1)) {
+            restart(id, 65 * KIB);
+            cluster.node(id).recipes.heap().shareWithStore(() -> 280L * KIB * KIB);
+            cluster.elect(1);
+            cluster.advance(CHECKS);
+            assertThat(cluster.node(id).collections).isEqualTo(id == 1 ? 0 : 1);
+        }
+    }
+
+    @Test
     void clusterThatIsTooSmallAtItsUpgradeServesAndRefusesNewData() {
         cluster = ScriptedCluster.atVersion(3);
         startAll(400);
@@ -214,8 +269,8 @@ class SmallHeapTest {
         assertThat(problem(3)).isEmpty();
 
         cluster.voters = Set.of(1, 2, 3);
-        assertThat(problem(3)).isPresent();
         cluster.advance(CHECKS);
+        assertThat(problem(3)).isPresent();
         assertThat(accepts(10_000)).isTrue();
     }
 
@@ -248,8 +303,9 @@ class SmallHeapTest {
         assertThat(cluster.node(1).collections - collections).isLessThan(7);
     }
 
-    @Test
-    void otherDataDoesNotInheritTheRoomOfSmallMessages() {
+    @ParameterizedTest
+    @ValueSource(ints = {100, 10_000})
+    void otherDataDoesNotInheritTheRoomOfSmallMessages(int messageBytes) {
         upgradeBacklogThatFits();
         ALL.forEach(id -> cluster.node(id).liveBytes = null);
         for (int left = cluster.await(queue().stats()).ready(); left > 0; left--) {
@@ -257,7 +313,10 @@ class SmallHeapTest {
                     cluster.await(queue().take(CHECKS, CHECKS)).orElseThrow().ack());
         }
 
-        fillTo(2000, 10_000);
+        for (int round = 0; round < 3; round++) {
+            cluster.advance(CHECKS);
+            fillTo(2000, messageBytes);
+        }
 
         assertThat(state().footprint()).isLessThan(440L * KIB);
     }
@@ -272,5 +331,31 @@ class SmallHeapTest {
         }
 
         assertThat(state().footprint()).isLessThan(425L * KIB);
+    }
+
+    /** An overwrite can double a value of the store without changing its charge. */
+    @Test
+    void keyValueStoreEarnsNoRoom() {
+        liveBytes = () -> (3200 / 3 * 2 - 400 + 100) * KIB + state().footprint();
+        startAll(400);
+        fillTo(150, 100);
+        ALL.forEach(id -> cluster.node(id).recipes.heap().shareWithStore(() -> 200 * KIB));
+        cluster.advance(CHECKS);
+
+        assertThat(cluster.node(1).recipes.heap().storeLimit() + state().footprint())
+                .isEqualTo(400 * KIB);
+    }
+
+    /** A slightly larger value can waste much more of a heap region. */
+    @Test
+    void paddingOfLargeValuesEarnsNoRoom() {
+        liveBytes = () -> 0;
+        startAll(2000);
+        for (int round = 0; round < 5; round++) {
+            fillTo(4000, 200_000);
+            cluster.advance(CHECKS);
+        }
+
+        assertThat(state().budget().smallestHeap().capacity()).isEqualTo(2000 * KIB);
     }
 }
