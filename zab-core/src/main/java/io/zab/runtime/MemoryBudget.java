@@ -148,7 +148,7 @@ public final class MemoryBudget {
     }
 
     /** Returns the protocol's limits. One that is smaller than a batch still lets one batch pass at a time. */
-    PeerSettings.Limits limits() {
+    public PeerSettings.Limits limits() {
         return limits(Math.max(followersKept, followersMax()));
     }
 

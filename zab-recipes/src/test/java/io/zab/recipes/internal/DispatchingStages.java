@@ -1,13 +1,13 @@
 package io.zab.recipes.internal;
 
 import io.zab.concurrent.StageExecutor;
-import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.recipes.internal.process.Platform;
 
 /** Completes futures through a single-threaded test host's {@code dispatch}. */
 public final class DispatchingStages extends StageExecutor {
-    private final RecipeHost host;
+    private final Platform host;
 
-    public DispatchingStages(RecipeHost host) {
+    public DispatchingStages(Platform host) {
         this.host = host;
     }
 

@@ -41,7 +41,7 @@ public final class RecipeCampaign {
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
             + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]"
-            + " [--membership] [--upgrade] [--saturated] [--clients]";
+            + " [--membership] [--upgrade] [--saturated] [--clients] [--load[=KIND,...]]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
@@ -51,6 +51,9 @@ public final class RecipeCampaign {
     private boolean upgrade;
     private boolean saturated;
     private boolean clients;
+    /** The kinds of generated load; empty in a campaign with faults. */
+    private List<LoadKind> loads = List.of();
+
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -96,6 +99,7 @@ public final class RecipeCampaign {
                 case "upgrade" -> upgrade = true;
                 case "saturated" -> saturated = true;
                 case "clients" -> clients = true;
+                case "load" -> loads = LoadKind.parse(value);
                 default -> plan = plan.with(option[0], value);
             }
         }
@@ -113,7 +117,9 @@ public final class RecipeCampaign {
             return failure == null ? 0 : 1;
         }
         Campaign.Progress total = new Campaign(this::simulation, plan, last, time, this::onEnd).run(threads);
-        out.println("exercised: " + counts.toString().toLowerCase(Locale.ROOT));
+        if (loads.isEmpty()) {
+            out.println("exercised: " + counts.toString().toLowerCase(Locale.ROOT));
+        }
         out.printf(
                 Locale.ROOT,
                 "%d runs, %.0f virtual seconds, %s; %d failed%n",
@@ -125,6 +131,10 @@ public final class RecipeCampaign {
     }
 
     Simulation simulation(Plan plan, PrintStream trace, int kept) {
+        if (!loads.isEmpty()) {
+            LoadRun run = new LoadRun(plan.seed(), loadOf(plan));
+            return new Simulation(run.options(), run, trace, kept);
+        }
         Set<Fault> faults = plan.seed() % 2 == 0 ? null : SURVIVABLE;
         Setup setup = new Setup(RecipeRun.PAYLOAD_BYTES, 0, faults, true, plan.seed() % 7 == 0);
         Reduction load = plan.reduction().load(0, 0); // The recipes make their own requests and reads.
@@ -148,8 +158,14 @@ public final class RecipeCampaign {
         return simulation;
     }
 
+    private LoadKind loadOf(Plan plan) {
+        return loads.get(Math.floorMod(plan.seed(), loads.size()));
+    }
+
     private void onEnd(Plan plan, Simulation simulation, Failure failure) {
-        running.remove(simulation).counts().forEach((activity, count) -> counts.merge(activity, count, Long::sum));
+        if (loads.isEmpty()) {
+            running.remove(simulation).counts().forEach((activity, count) -> counts.merge(activity, count, Long::sum));
+        }
         lastTraceHash = simulation.traceHash();
         if (failure == null) {
             return;
@@ -167,7 +183,8 @@ public final class RecipeCampaign {
     String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
                 + " --leases=" + leases + (membership ? " --membership" : "") + (upgrade ? " --upgrade" : "")
-                + (saturated ? " --saturated" : "") + (clients ? " --clients" : "");
+                + (saturated ? " --saturated" : "") + (clients ? " --clients" : "")
+                + (loads.isEmpty() ? "" : " --load=" + loadOf(plan));
     }
 
     Map<Activity, Long> counts() {

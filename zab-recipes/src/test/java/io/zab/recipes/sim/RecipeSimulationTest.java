@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RecipeSimulationTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -85,6 +87,14 @@ class RecipeSimulationTest {
                 Activity.WATCH_EVENTS,
                 Activity.ITEM_STARTS,
                 Activity.JOB_RUNS);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @EnumSource(names = {"NARROW_LINK", "FLOOD", "WATCH"})
+    void bystanderKeepsItsLockAndRunsItsJobBesideTheLoad(LoadKind kind) throws InterruptedException {
+        boolean full = !"ci".equals(System.getProperty("zab.long.size"));
+        assertPasses("--load=" + kind, full ? "--seeds=21..40" : "--seeds=21..23");
     }
 
     @Test

@@ -240,7 +240,7 @@ final class SimNode implements ProcessClient, RecipeHost {
                 record,
                 deadline.toNanos(),
                 () -> locked(() -> completion.complete(lastResult, null)),
-                outcome -> post(() -> completion.complete(null, exception(outcome))));
+                outcome -> post(() -> completion.complete(null, exception(counted(outcome)))));
     }
 
     @Override
@@ -255,17 +255,22 @@ final class SimNode implements ProcessClient, RecipeHost {
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
     }
 
-    private ZabException exception(Outcome outcome) {
+    private Outcome counted(Outcome outcome) {
+        if (!(outcome instanceof Outcome.NotApplied)) {
+            run.count(outcome instanceof Outcome.Unknown ? Activity.UNKNOWN_OUTCOMES : Activity.LOST_RESULTS);
+        }
+        return outcome;
+    }
+
+    static ZabException exception(Outcome outcome) {
         if (outcome instanceof Outcome.NotApplied notApplied) {
             return notApplied.cause() == Outcome.Cause.DEADLINE
                     ? new DeadlinePassedException("the deadline passed")
                     : new NodeClosedException("the node is closed");
         }
         if (outcome instanceof Outcome.Unknown) {
-            run.count(Activity.UNKNOWN_OUTCOMES);
             return new OutcomeUnknownException("the outcome is unknown");
         }
-        run.count(Activity.LOST_RESULTS);
         return new ResultLostException("a snapshot includes the request");
     }
 

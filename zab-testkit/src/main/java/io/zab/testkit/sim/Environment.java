@@ -99,4 +99,9 @@ public interface Environment {
 
     /** Returns the number of transactions between snapshots. */
     int snapshotEvery();
+
+    /** Whether the process's apply thread still works on what it has taken. */
+    default boolean isApplyBusy(SimProcess process) {
+        return false;
+    }
 }

@@ -46,6 +46,7 @@ final class Machines {
         private long pausedUntil;
         private long stalledUntil;
         private long applyStalledUntil;
+        private long applyBusyUntil;
 
         Machine(int id, SimDisk disk, SimClock clock) {
             this.id = id;
@@ -236,6 +237,28 @@ final class Machines {
         simulation.at(machine.applyStalledUntil, () -> resume(machine));
     }
 
+    /** Adds work to the apply thread, which takes its next batch or read only afterwards. */
+    void occupyApply(int id, long nanos) {
+        Machine machine = machines[id];
+        boolean idle = !isApplyBusy(id);
+        machine.applyBusyUntil = Math.max(machine.applyBusyUntil, simulation.now()) + nanos;
+        if (idle) {
+            resumeWhenIdle(machine);
+        }
+    }
+
+    private void resumeWhenIdle(Machine machine) {
+        if (isApplyBusy(machine.id)) {
+            simulation.at(machine.applyBusyUntil, () -> resumeWhenIdle(machine));
+        } else {
+            resume(machine);
+        }
+    }
+
+    boolean isApplyBusy(int id) {
+        return machines[id].applyBusyUntil > simulation.now();
+    }
+
     /** Whether the whole process is paused. */
     boolean isPaused(int id) {
         return machines[id].pausedUntil > simulation.now();
@@ -254,7 +277,7 @@ final class Machines {
     private boolean isBlocked(Machine machine, Environment.Work work) {
         long until = switch (work) {
             case LOG_READ, LOG_WRITE, LOG_SYNC, PROVE, SNAPSHOT -> machine.stalledUntil;
-            case APPLY -> machine.applyStalledUntil;
+            case APPLY -> Math.max(machine.applyStalledUntil, machine.applyBusyUntil);
             default -> 0;
         };
         return machine.pausedUntil > simulation.now() || until > simulation.now();

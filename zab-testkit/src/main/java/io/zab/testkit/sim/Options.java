@@ -45,6 +45,9 @@ public final class Options {
     /** Whether an {@link Operator} changes the voters and replaces observers. */
     final boolean membership;
 
+    /** Whether the workload generates a heavy load. */
+    final boolean loaded;
+
     final int steps;
     final PeerSettings.Timings timings;
     final boolean defaultTimeouts;
@@ -115,7 +118,7 @@ public final class Options {
      * Derives the options from the seed, omitting what {@code reduction} removes and keeping what {@code setup} fixes.
      */
     public Options(long seed, int peers, int steps, Reduction reduction, Setup setup) {
-        this(seed, peers, steps, reduction, setup, false);
+        this(seed, peers, steps, reduction, setup, false, null);
     }
 
     /**
@@ -129,10 +132,27 @@ public final class Options {
 
     /** Like {@link #withMembership(long, int, int, Reduction)}, but keeps what {@code setup} fixes. */
     public static Options withMembership(long seed, int founders, int steps, Reduction reduction, Setup setup) {
-        return new Options(seed, founders, steps, reduction, setup, true);
+        return new Options(seed, founders, steps, reduction, setup, true, null);
     }
 
-    private Options(long seed, int peers, int steps, Reduction reduction, Setup setup, boolean membership) {
+    /**
+     * Derives the options of three voters under a heavy load, which the workload generates. They have the default
+     * timeouts and these limits, and take no snapshots.
+     */
+    public static Options forLoad(long seed, int payloadBytesMax, PeerSettings.Limits limits) {
+        Setup setup = new Setup(payloadBytesMax, Integer.MAX_VALUE, Set.of(), true, true);
+        return new Options(seed, 3, 1, Reduction.NONE.load(0, 0), setup, false, limits);
+    }
+
+    private Options(
+            long seed,
+            int peers,
+            int steps,
+            Reduction reduction,
+            Setup setup,
+            boolean membership,
+            PeerSettings.@Nullable Limits loadLimits) {
+        this.loaded = loadLimits != null;
         this.membership = membership;
         this.reduction = reduction;
         this.healsAll = setup.healsAll();
@@ -163,17 +183,19 @@ public final class Options {
         int payload = Randoms.of(seed, "large payloads").nextInt(12) == 0 ? 16 * small : small;
         this.payloadMax = setup.payloadBytesMax() == 0 ? payload : setup.payloadBytesMax() + 1;
         long credit = Math.max((long) batch << random.nextInt(6), 2 * RequestBlock.sizeOf(payloadMax + 16));
-        this.limits = new PeerSettings.Limits(
-                batch,
-                (long) batch << random.nextInt(6),
-                (long) batch << random.nextInt(6),
-                (long) batch << random.nextInt(6),
-                (long) batch << 1 + random.nextInt(6),
-                (long) batch << 1 + random.nextInt(6),
-                credit,
-                snapshotPiece(64 << random.nextInt(5)),
-                1 + random.nextInt(20),
-                random.nextInt(4) == 0 ? 10 + random.nextInt(200) : 1_000_000);
+        this.limits = loadLimits != null
+                ? loadLimits
+                : new PeerSettings.Limits(
+                        batch,
+                        (long) batch << random.nextInt(6),
+                        (long) batch << random.nextInt(6),
+                        (long) batch << random.nextInt(6),
+                        (long) batch << 1 + random.nextInt(6),
+                        (long) batch << 1 + random.nextInt(6),
+                        credit,
+                        snapshotPiece(64 << random.nextInt(5)),
+                        1 + random.nextInt(20),
+                        random.nextInt(4) == 0 ? 10 + random.nextInt(200) : 1_000_000);
         this.tickNanos = heartbeat / new int[] {10, 5, 3, 2}[random.nextInt(4)];
         this.hopNanos = log(random, 1_000, 300_000);
         this.netNanos = log(random, 20_000, 3_000_000);
@@ -183,8 +205,8 @@ public final class Options {
         this.writeNanos = log(random, 5_000, 500_000);
         this.syncNanos = log(random, 50_000, 8_000_000);
         this.proveNanos = log(Randoms.of(seed, "proofs"), millis(20), millis(1_000));
-        this.applyNanos = log(random, 1_000, 2_000_000);
-        this.groupMax = 1 + random.nextInt(random.nextBoolean() ? 3 : 50);
+        this.applyNanos = log(random, 1_000, loaded ? 20_000 : 2_000_000);
+        this.groupMax = loaded ? 1000 : 1 + random.nextInt(random.nextBoolean() ? 3 : 50);
         this.loadNanos = pace * log(random, 2_000_000, 200_000_000);
         this.burstMax = random.nextInt(4) == 0 ? 40 : 1 + random.nextInt(6);
         this.outstandingMax = 1 + random.nextInt(random.nextBoolean() ? 8 : 100);
@@ -196,7 +218,7 @@ public final class Options {
         boolean soon = chunkNanos > 0 || beginning != null && beginning.fault == Fault.OUTAGE;
         int every = soon ? Math.min(often, 10) : often;
         this.snapshotEvery = setup.snapshotEvery() == 0 ? every : setup.snapshotEvery();
-        int segment = 4096 << random.nextInt(4);
+        int segment = loaded ? 1 << 18 : 4096 << random.nextInt(4);
         this.segmentBytes = chunkNanos > 0 ? 4096 : segment;
         this.faultNanos = pace * log(random, millis(3), millis(60));
         this.faultWeights = new int[Fault.values().length];

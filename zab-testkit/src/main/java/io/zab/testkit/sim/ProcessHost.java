@@ -94,6 +94,11 @@ public final class ProcessHost {
         }
     }
 
+    /** Adds this much work to the apply thread. Later batches and reads wait for it. */
+    public void occupyApplyThread(long nanos) {
+        simulation.machines().occupyApply(process.id(), nanos);
+    }
+
     private long deadline(long waitNanos) {
         return clock() + Math.min(waitNanos, WAIT_MAX_NANOS);
     }

@@ -41,6 +41,26 @@ public final class RunControl {
         }
     }
 
+    /** Cuts the peer's power until the cluster is healed. */
+    public void powerOff(int peer) {
+        simulation.machines().killForEver(peer, true);
+    }
+
+    /** Completes no operation on the peer's disk for this time. */
+    public void stallDisk(int peer, long nanos) {
+        simulation.machines().stallDisk(peer, nanos);
+    }
+
+    /** Gives each link of the peer this additional latency and this bandwidth, in both directions. */
+    public void shapeLinks(int peer, long latencyNanos, long bytesPerSecond) {
+        for (int other = 1; other <= options.peers; other++) {
+            if (other != peer) {
+                simulation.network().shape(peer, other, latencyNanos, bytesPerSecond);
+                simulation.network().shape(other, peer, latencyNanos, bytesPerSecond);
+            }
+        }
+    }
+
     /** Asks the peer's process, if it has one, to transfer leadership to the target. */
     public void transferLeadership(int peer, int target) {
         SimProcess process = simulation.process(peer);

@@ -98,7 +98,9 @@ final class SimApplyThread implements Applier.Sink {
             Zxid before = applier.applied();
             try {
                 take(first);
-                while (!waiting.isEmpty() && !(waiting.peek() instanceof SnapshotHeader)) {
+                while (!waiting.isEmpty()
+                        && !(waiting.peek() instanceof SnapshotHeader)
+                        && !environment.isApplyBusy(process)) {
                     take(waiting.remove());
                 }
             } catch (ApplyFailure e) {

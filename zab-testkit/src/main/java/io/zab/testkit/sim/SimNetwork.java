@@ -73,6 +73,12 @@ final class SimNetwork {
         channel(from, to).nanosPerByte = Math.max(1, nanos / window);
     }
 
+    /** Adds a latency and limits the bandwidth, until the link's speed is restored. */
+    void shape(int from, int to, long latencyNanos, long bytesPerSecond) {
+        channel(from, to).latencyNanos = latencyNanos;
+        channel(from, to).nanosPerByte = Math.max(1, 1_000_000_000 / bytesPerSecond);
+    }
+
     /**
      * Unblocks a link and restores its speed. A connection with a backlog is replaced, since draining it would take too
      * long.
@@ -88,6 +94,8 @@ final class SimNetwork {
         boolean late = channel(a, b).isLate() || channel(b, a).isLate();
         channel(a, b).nanosPerByte = 0;
         channel(b, a).nanosPerByte = 0;
+        channel(a, b).latencyNanos = 0;
+        channel(b, a).latencyNanos = 0;
         if (late) {
             breakLink(a, b, "is fast again");
         }
@@ -209,6 +217,7 @@ final class SimNetwork {
         private long lastBulk;
         private long lastUrgent;
         private long nanosPerByte;
+        private long latencyNanos;
         private long freeAt;
         private long freeForUrgentAt;
         private final Deque<Flight> held = new ArrayDeque<>();
@@ -217,7 +226,7 @@ final class SimNetwork {
         void send(Connection connection, End from, End to, Message message) {
             long at = simulation.now() + delay();
             if (nanosPerByte > 0) {
-                at = slowed(at, message);
+                at = slowed(at, message) + latencyNanos;
             }
             if (message instanceof Message.SnapshotChunk) {
                 at = Math.max(at, Math.max(simulation.now(), lastBulk) + options.chunkNanos);

@@ -336,6 +336,11 @@ public final class Simulation implements Environment {
         return true;
     }
 
+    @Override
+    public boolean isApplyBusy(SimProcess process) {
+        return machines.isApplyBusy(process.id());
+    }
+
     private long readNanos() {
         boolean slow = options.slowReads > 0 && faults.areOn() && latencies.nextInt(100) < options.slowReads;
         return slow ? options.timings.heartbeat().toNanos() : options.writeNanos;

@@ -1,0 +1,98 @@
+package io.zab.recipes.sim;
+
+import static io.zab.recipes.sim.LoadRun.MILLISECOND;
+import static io.zab.recipes.sim.LoadRun.SECOND;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.job.TaskStarter;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRun;
+import io.zab.recipes.job.Schedule;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** A healthy process that holds a lock, runs a job every second and asks for a free lock. It must not suffer (rule L10). */
+final class Bystander {
+    private static final long JOB_GAP_NANOS = 4 * SECOND;
+    private static final long GRANT_NANOS = 3 * SECOND;
+
+    final Engine zab;
+
+    private final LoadRun run;
+    private CompletableFuture<Hold> hold;
+    private CompletableFuture<Hold> probe;
+    private long probedAt;
+    private long ranAt;
+    private long excusedUntil;
+    private boolean expectsWrites = true;
+
+    Bystander(LoadRun run, Engine zab) {
+        this.run = run;
+        this.zab = zab;
+        ranAt = run.now();
+        hold = zab.lock("held").acquire();
+        probe();
+        startJob(run, zab, "tick", Duration.ofSeconds(1), () -> ranAt = run.now());
+        run.every(250 * MILLISECOND, this::check);
+    }
+
+    /** Starts a job whose task returns at once. */
+    static void startJob(LoadRun run, Engine zab, String name, Duration period, Runnable task) {
+        zab.job(name, Schedule.every(period), JobOptions.defaults()).launchWith(new TaskStarter() {
+            @Override
+            public void launch(JobRun started, Consumer<Throwable> onEnd) {
+                task.run();
+                run.after(1, () -> onEnd.accept(null));
+            }
+
+            @Override
+            public void interrupt() {}
+        });
+    }
+
+    /** Checks nothing for this time, and takes a lost lock again. */
+    void excuse(long nanos) {
+        excusedUntil = run.now() + nanos;
+    }
+
+    /** Checks only the hold from now on, because no quorum can write. */
+    void expectNoWrites() {
+        expectsWrites = false;
+    }
+
+    private void probe() {
+        probedAt = run.now();
+        probe = zab.lock("free").acquire();
+    }
+
+    private static boolean isLost(CompletableFuture<Hold> request) {
+        return request.isCompletedExceptionally()
+                || (request.isDone() && !request.join().isValid());
+    }
+
+    private void check() {
+        if (run.now() < excusedUntil) {
+            hold = isLost(hold) ? zab.lock("held").acquire() : hold;
+            ranAt = run.now();
+            probedAt = run.now();
+        } else {
+            run.check(!isLost(hold), "KeepsItsHold", "the bystander lost its lock");
+        }
+        if (expectsWrites) {
+            run.check(run.now() - ranAt < JOB_GAP_NANOS, "RunsItsJob", "the bystander's job did not run for 4 s");
+            boolean failed = probe.isCompletedExceptionally() && run.now() >= excusedUntil;
+            run.check(
+                    !failed && (probe.isDone() || run.now() - probedAt < GRANT_NANOS),
+                    "GetsAFreeLock",
+                    "the bystander did not get a free lock within 3 s");
+            if (probe.isDone()) {
+                if (!isLost(probe)) {
+                    var unused = probe.join().release();
+                }
+                probe();
+            }
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.zab.recipes.sim;
+
+import static io.zab.recipes.sim.LoadRun.MILLISECOND;
+import static io.zab.recipes.sim.LoadRun.PAYLOAD_BYTES;
+import static io.zab.recipes.sim.LoadRun.SCALE;
+import static io.zab.recipes.sim.LoadRun.SECOND;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.remote.ClientSettings;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** What goes on beside a {@link Bystander}. The seed chooses the sizes, the times and the nodes. */
+enum LoadKind {
+    /** The bystander's own node writes small records until it is refused, backs off and repeats that. */
+    IMPORT(16) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode node = run.anyNode();
+            // The node accepts its whole limit at first, and keeps the order. The bystander waits behind that queue.
+            new Bystander(run, node.recipes.engine()).excuse(10 * SECOND);
+            long backOff = run.random.nextLong(5, 90) * MILLISECOND;
+            run.after(
+                    SECOND,
+                    () -> run.every(backOff, () -> {
+                        while (node.tryWrite(1)) {}
+                    }));
+        }
+    },
+    /** The leader writes 4 to 16 MiB/s, and the bystander's voter is 40 to 160 ms away. */
+    DISTANT_VOTER(12) {
+        @Override
+        void start(LoadRun run) {
+            run.control.shapeLinks(run.third.id(), run.random.nextLong(20, 80) * MILLISECOND, (100 << 20) / SCALE);
+            new Bystander(run, run.third.recipes.engine());
+            writeLargeRecords(run, run.random.nextInt(4, 17));
+        }
+    },
+    /** The leader writes more than the link of one follower carries. The bystander uses another node. */
+    NARROW_LINK(10) {
+        @Override
+        void start(LoadRun run) {
+            run.control.shapeLinks(run.third.id(), 0, (run.random.nextInt(1, 4) << 20) / SCALE);
+            bystanderAt(run, run.random.nextBoolean() ? run.leader : run.second);
+            writeLargeRecords(run, run.random.nextInt(4, 9));
+        }
+    },
+    /** One follower's disk stalls, and the other follower loses power during a write. Holds need no disk. */
+    DEAD_FOLLOWER(10) {
+        @Override
+        void start(LoadRun run) {
+            Bystander bystander = new Bystander(run, run.leader.recipes.engine());
+            run.every(run.random.nextLong(5, 50) * MILLISECOND, () -> run.leader.tryWrite(1));
+            run.after(SECOND, () -> run.control.stallDisk(run.third.id(), 9 * SECOND));
+            run.after(run.random.nextLong(2 * SECOND, 4 * SECOND), () -> {
+                bystander.expectNoWrites();
+                run.control.powerOff(run.second.id());
+            });
+        }
+    },
+    /** Clients of another token write as fast as they can. */
+    FLOOD(8) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode server = run.anyNode();
+            bystanderAt(run, server);
+            int inFlight = 1 << run.random.nextInt(4, 10);
+            neighbours(
+                    run,
+                    server,
+                    run.random.nextInt(1, 8),
+                    client -> IntStream.range(0, inFlight)
+                            .forEach(i -> repeat(
+                                    run, () -> client.zab.counter("flood").addAndGet(1))));
+        }
+    },
+    /** Clients of another token list many keys again and again. */
+    LIST(8) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode server = run.anyNode();
+            bystanderAt(run, server);
+            writeKeys(run, server, 500);
+            neighbours(
+                    run,
+                    server,
+                    run.random.nextInt(5, 60),
+                    client -> repeat(run, () -> client.zab.config().list("key", "", 500)));
+        }
+    },
+    /** Clients of another token watch keys that keep changing. Half of them stop reading. */
+    WATCH(10) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode server = run.anyNode();
+            bystanderAt(run, server);
+            run.every(SECOND, () -> writeKeys(run, server, 50));
+            neighbours(run, server, run.random.nextInt(5, 60), client -> {
+                watch(client.zab, "key");
+                run.after(run.random.nextLong(3 * SECOND), () -> client.deaf = run.random.nextBoolean());
+            });
+        }
+    },
+    /** Another token's watches take much of the server's heap. The bystander then starts fewer than its own share. */
+    MANY_WATCHES(22) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode server = run.anyNode();
+            Bystander bystander = new Bystander(run, new LoadClient(run, server, "bystander").zab);
+            neighbours(run, server, 2, client -> watchKeys(client.zab, 38_000 / SCALE));
+            int own = run.random.nextInt(20_000, 65_000) / SCALE;
+            run.after(3 * SECOND, () -> watchKeys(bystander.zab, own));
+        }
+    },
+    /** Hundreds of clients of another token start, with the same jobs. */
+    DEPLOY(12) {
+        @Override
+        void start(LoadRun run) {
+            LoadNode server = run.anyNode();
+            bystanderAt(run, server);
+            int jobs = run.random.nextInt(1, 6);
+            neighbours(
+                    run,
+                    server,
+                    run.random.nextInt(100, 250),
+                    client -> IntStream.range(0, jobs)
+                            .forEach(i ->
+                                    Bystander.startJob(run, client.zab, "job" + i, Duration.ofHours(1), () -> {})));
+        }
+    },
+    /** A client that holds a lock stops reading, and so loses its hold. The bystander must then get that lock. */
+    DEAF_HOLDER(6 + 3 * ClientSettings.DEFAULT_LEASE.toSeconds()) {
+        @Override
+        void start(LoadRun run) {
+            Bystander bystander = bystanderAt(run, run.anyNode());
+            LoadClient holder = new LoadClient(run, run.anyNode(), "neighbour");
+            CompletableFuture<Hold> first = holder.zab.lock("shared").acquire();
+            run.after(run.random.nextLong(SECOND, 3 * SECOND), () -> {
+                holder.deaf = true;
+                CompletableFuture<Hold> next = bystander.zab.lock("shared").acquire();
+                run.after(
+                        3 * ClientSettings.DEFAULT_LEASE.toNanos(),
+                        () -> run.check(
+                                first.isDone() && next.isDone() && !next.isCompletedExceptionally(),
+                                "GetsAFreeLock",
+                                "a client that does not read kept its lock for three leases"));
+            });
+        }
+    };
+
+    /** The length of the load. */
+    final long seconds;
+
+    LoadKind(long seconds) {
+        this.seconds = seconds;
+    }
+
+    /** Starts the bystander and the load. */
+    abstract void start(LoadRun run);
+
+    /** Parses names that are separated by commas. An empty text selects all kinds. */
+    static List<LoadKind> parse(String names) {
+        return names.isEmpty()
+                ? List.of(values())
+                : Arrays.stream(names.toUpperCase(Locale.ROOT).split(","))
+                        .map(LoadKind::valueOf)
+                        .toList();
+    }
+
+    /** Starts a bystander in the node, or as one of its clients. */
+    private static Bystander bystanderAt(LoadRun run, LoadNode node) {
+        return new Bystander(
+                run, run.random.nextBoolean() ? node.recipes.engine() : new LoadClient(run, node, "bystander").zab);
+    }
+
+    /** Starts clients in the run's third second. */
+    private static void neighbours(LoadRun run, LoadNode server, int count, Consumer<LoadClient> work) {
+        for (int i = 0; i < count; i++) {
+            run.after(
+                    run.random.nextLong(2 * SECOND, 3 * SECOND),
+                    () -> work.accept(new LoadClient(run, server, "neighbour")));
+        }
+    }
+
+    private static void repeat(LoadRun run, Supplier<CompletableFuture<?>> call) {
+        var unused = call.get()
+                .whenComplete((result, failure) ->
+                        run.after(failure == null ? 1 : 100 * MILLISECOND, () -> repeat(run, call)));
+    }
+
+    private static void writeLargeRecords(LoadRun run, int mibPerSecond) {
+        long gap = SECOND * PAYLOAD_BYTES * SCALE / (mibPerSecond << 20);
+        run.after(SECOND, () -> run.every(gap, () -> run.leader.tryWrite(PAYLOAD_BYTES)));
+    }
+
+    private static void writeKeys(LoadRun run, LoadNode node, int count) {
+        byte[] value = new byte[run.random.nextInt(1, 100)];
+        for (int i = 0; i < count; i++) {
+            var unused = node.recipes.engine().config().put("key" + i, value);
+        }
+    }
+
+    private static void watchKeys(Engine zab, int count) {
+        IntStream.range(0, count).forEach(i -> watch(zab, "key" + i + "/"));
+    }
+
+    private static void watch(Engine zab, String prefix) {
+        zab.config().watch(prefix, new Watcher() {
+            @Override
+            public void onReset(List<Entry> entries) {}
+
+            @Override
+            public void onChanges(List<Change> changes) {}
+        });
+    }
+}

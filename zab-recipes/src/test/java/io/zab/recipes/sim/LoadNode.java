@@ -1,0 +1,213 @@
+package io.zab.recipes.sim;
+
+import io.zab.MountHost;
+import io.zab.Snapshot;
+import io.zab.Timeouts;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.concurrent.StageExecutor;
+import io.zab.protocol.Outcome;
+import io.zab.recipes.internal.DispatchingStages;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.node.gateway.Gateway;
+import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.runtime.support.Permits;
+import io.zab.testkit.sim.ProcessClient;
+import io.zab.testkit.sim.ProcessHost;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Set;
+
+/** A server in a {@link LoadRun}. Its apply thread pays for each command and for each byte that a client is sent. */
+final class LoadNode implements ProcessClient, RecipeHost {
+    static final int REQUESTS_MAX = 8192;
+
+    private static final Timeouts TIMEOUTS = Timeouts.defaults();
+    private static final long COMMAND_NANOS = 500_000;
+    private static final long SENT_BYTE_NANOS = 50 * LoadRun.SCALE;
+
+    RecipeNode recipes;
+    Gateway gateway;
+
+    private final LoadRun run;
+    private ProcessHost host;
+    private Permits permits;
+    private Object lastResult;
+    private long polls;
+
+    LoadNode(LoadRun run) {
+        this.run = run;
+    }
+
+    int id() {
+        return host.peer().value();
+    }
+
+    @Override
+    public void start(ProcessHost started) {
+        host = started;
+        permits = new Permits(REQUESTS_MAX, (64 << 20) / LoadRun.SCALE, TIMEOUTS.followerTimeout(), host::clock);
+        recipes = new RecipeNode(this);
+        Duration lease = TIMEOUTS.followerTimeout().multipliedBy(3);
+        recipes.process()
+                .start(new Settings(
+                        host.peer(),
+                        run.random.nextLong(),
+                        lease,
+                        false,
+                        TIMEOUTS,
+                        LoadClient.PROPOSE_TIMEOUT,
+                        () -> LoadRun.PAYLOAD_BYTES));
+        gateway = new Gateway(recipes, () -> "simulated", LoadClient::rightsOf);
+    }
+
+    /** Writes a record that the recipes ignore, like one of the application. Returns false if the node refuses it. */
+    boolean tryWrite(int bytes) {
+        if (!permits.tryTakeUnthrottled(bytes, false)) {
+            return false;
+        }
+        byte[] record = new byte[bytes];
+        Arrays.fill(record, (byte) -1);
+        Runnable release = () -> permits.release(1, bytes, 0);
+        host.propose(record, 60 * LoadRun.SECOND, release, outcome -> release.run());
+        return true;
+    }
+
+    void onSent(long bytes) {
+        host.occupyApplyThread(bytes * SENT_BYTE_NANOS);
+    }
+
+    @Override
+    public byte[] apply(Transaction transaction) {
+        host.occupyApplyThread(COMMAND_NANOS);
+        ByteBuffer payload = transaction.payload();
+        byte[] record = new byte[payload.remaining() - Long.BYTES];
+        payload.get(payload.position() + Long.BYTES, record);
+        lastResult = record.length == 0 || record[0] == -1 ? null : recipes.apply(record, transaction);
+        return new byte[0];
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return recipes.snapshot();
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        recipes.restore(in);
+    }
+
+    @Override
+    public long digest(Zxid at) {
+        return recipes.state().usedBytes();
+    }
+
+    @Override
+    public void onLeading(long epoch) {
+        post(() -> recipes.onLeading(epoch));
+    }
+
+    @Override
+    public void onNotLeading() {
+        post(recipes::onNotLeading);
+    }
+
+    @Override
+    public void onFollowerSync(int peer) {
+        post(() -> recipes.onFollowerSync(peer));
+    }
+
+    @Override
+    public void onClosing() {}
+
+    private void post(Runnable event) {
+        host.after(0, () -> locked(event));
+    }
+
+    private void locked(Runnable action) {
+        synchronized (recipes.process()) {
+            action.run();
+        }
+    }
+
+    @Override
+    public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        host.propose(
+                record,
+                deadline.toNanos(),
+                () -> locked(() -> completion.complete(lastResult, null)),
+                outcome -> post(() -> completion.complete(null, SimNode.exception(outcome))));
+    }
+
+    @Override
+    public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+        permits.onUrgent();
+        host.read(
+                deadline.toNanos(),
+                () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
+                cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
+    }
+
+    @Override
+    public long nanoTime() {
+        return host.clock();
+    }
+
+    @Override
+    public long wallMillis() {
+        return run.wallMillis();
+    }
+
+    @Override
+    public long heapBytes() {
+        return (256 << 20) / LoadRun.SCALE;
+    }
+
+    @Override
+    public long usedHeapBytes() {
+        return 0;
+    }
+
+    @Override
+    public Set<Integer> voters() {
+        return Set.of(1, 2, 3);
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        host.after(0, task);
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return new DispatchingStages(this);
+    }
+
+    @Override
+    public void wakeUp() {
+        pollAfter(0);
+    }
+
+    private void pollAfter(long nanos) {
+        long poll = ++polls;
+        host.after(nanos, () -> {
+            long wait = poll == polls ? recipes.process().poll() : 0;
+            if (poll == polls) {
+                pollAfter(wait);
+            }
+        });
+    }
+
+    @Override
+    public boolean isActive() {
+        return true;
+    }
+
+    @Override
+    public boolean isReachable(int peer) {
+        return host.hasHeardFrom(peer, TIMEOUTS.followerTimeout().toNanos());
+    }
+}
