@@ -218,6 +218,7 @@ public final class SessionKeeper {
         current = null;
         // Opening the next session also makes the cluster suspect this one.
         demand();
+        closeIfRevived(attempt.id, leaseNanos() + leaseNanos() / 4);
         if (attempt.lease != null) {
             attempt.lease.end();
             String self = process.host().kind().name(process.settings().self());
@@ -228,6 +229,27 @@ public final class SessionKeeper {
             process.claims().failAll(lost);
             process.outbox().failWaiters(lost);
         }
+    }
+
+    /**
+     * Watches a given-up session until it has ended, and closes it if it is not suspected although the next one is open.
+     * A refutation that is applied after that open command would otherwise keep it for good.
+     */
+    private void closeIfRevived(long id, long delayNanos) {
+        process.scheduler().after(delayNanos, () -> {
+            Session session = process.views().session(id);
+            if (session != null && !process.isClosed()) {
+                if (!session.isSuspected() && id() != 0) {
+                    proposeClose(id);
+                }
+                closeIfRevived(id, leaseNanos() / 4);
+            }
+        });
+    }
+
+    private void proposeClose(long id) {
+        byte[] close = Records.encode(new SessionCommand.Close(id));
+        process.host().propose(close, MountHost.Lane.CONTROL, process.settings().lease(), (result, failure) -> {});
     }
 
     /** Ends the lease at once, and opens a new session. */
@@ -249,10 +271,8 @@ public final class SessionKeeper {
 
     void end() {
         if (stoppedSession != 0) {
-            byte[] close = Records.encode(new SessionCommand.Close(stoppedSession));
             // If this proposal fails, the session expires later by itself.
-            process.host()
-                    .propose(close, MountHost.Lane.CONTROL, process.settings().lease(), (result, failure) -> {});
+            proposeClose(stoppedSession);
             stoppedSession = 0;
         }
     }

@@ -48,6 +48,7 @@ final class Uplink implements ServerLink.Owner {
     private final RemoteHost host;
     private final Standby standby;
     private final Dials dials;
+    private final long leaseNanos;
     private final long tickNanos;
 
     private State state = State.CLOSED;
@@ -77,8 +78,8 @@ final class Uplink implements ServerLink.Owner {
         this.host = host;
         this.standby = new Standby(host, dialer);
         this.dials = new Dials(host, dialer);
-        this.tickNanos =
-                Math.min(host.settings.lease().toNanos(), ClientSettings.DEFAULT_LEASE.toNanos()) / TICKS_PER_LEASE;
+        this.leaseNanos = host.settings.lease().toNanos();
+        this.tickNanos = Math.min(leaseNanos, ClientSettings.DEFAULT_LEASE.toNanos()) / TICKS_PER_LEASE;
     }
 
     boolean isAttached() {
@@ -142,7 +143,10 @@ final class Uplink implements ServerLink.Owner {
                 state = state == State.ATTACHED ? State.SILENT : State.OVERDUE;
                 problem = link.address() + " does not answer, or has no quorum";
             }
-            if (ticks - pingTick >= PING_TICKS) {
+            if (needsServer() && (ticks - heardTick) * tickNanos > leaseNanos) {
+                // The lease has run out. A server that still heard this client would keep its session.
+                link.fail("it has not answered for a whole lease");
+            } else if (ticks - pingTick >= PING_TICKS) {
                 pingTick = ticks;
                 link.send(new Frame.Barrier(0));
             }

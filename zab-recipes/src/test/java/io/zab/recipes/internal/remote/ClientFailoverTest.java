@@ -20,6 +20,7 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.format.command.CounterCommand;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.node.gateway.ClientInfo;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.job.JobOptions;
@@ -220,6 +221,36 @@ class ClientFailoverTest {
         client.paused = false;
         assertThatThrownBy(() -> cluster.await(sent)).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(cluster.await(counter.get())).isEqualTo(1);
+    }
+
+    @Test
+    void clientThatIsHeardButCannotHearLosesItsLock() {
+        client.wire.down().held = true;
+        client.server = () -> {
+            client.wire.down().held = true;
+            return cluster.node(3).gateway();
+        };
+        assertThat(cluster.advanceUntil(cluster.zab(1).lock("lock").acquire()))
+                .isLessThan(ScriptedCluster.LEASE.multipliedBy(3));
+        assertThat(hold.isValid()).isFalse();
+    }
+
+    @Test
+    void givenUpSessionEndsAlthoughALateRefutationRevivesIt() {
+        var keeper = client.zab.process().session();
+        var sessions = cluster.node(1).recipes.state().sessions();
+        long old = keeper.id();
+        client.zab.process().runLocked(() -> keeper.abandon("the test ends it"));
+        cluster.run();
+        var late = new SessionCommand.Refute(old, sessions.get(old).suspicion());
+        client.wire.up().send(Frames.encode(new Frame.Refute(Records.encode(late))));
+        cluster.run();
+        assertThat(sessions.get(old).isSuspected()).isFalse();
+
+        Hold later = cluster.await(client.zab.lock("later").acquire());
+        assertThat(cluster.advanceUntil(cluster.zab(1).lock("lock").acquire()))
+                .isBetween(ScriptedCluster.LEASE, TWO_LEASES);
+        assertThat(later.isValid()).isTrue();
     }
 
     @Test
