@@ -7,7 +7,9 @@ import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Origin;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,28 @@ final class JobOwners {
     final Table<String, Origin> origins = new Table<String, Origin>(
                     Codec.strings(), Codec.records(Origin.class), (job, origin) -> 0)
             .since(Feature.LAPSING_OWNERS.version());
+
+    private final ReplicatedState state;
+
+    JobOwners(ReplicatedState state) {
+        this.state = state;
+    }
+
+    Application ownerOf(String job) {
+        return Objects.requireNonNullElse(rows.get(job), Application.UNNAMED);
+    }
+
+    /** Like {@link #check}, but admits the claimant if the owner may lapse and has no session. */
+    @Nullable
+    Refusal checkJoin(String job, Application claimant, @Nullable Origin origin, boolean knownSchedule) {
+        Refusal refusal = check(job, claimant, knownSchedule);
+        if (refusal == null || !mayLapse(job, origin)) {
+            return refusal;
+        }
+        return state.applications().hasSession(ownerOf(job))
+                ? Refusal.conflict(refusal.message() + ", or stop its instances")
+                : null;
+    }
 
     /**
      * Checks that an application may run a job. One without a name may be an older instance of the owner, so it is refused
@@ -73,7 +97,7 @@ final class JobOwners {
     boolean mayLapse(String job, @Nullable Origin ofClaimant) {
         Origin recorded = origins.get(job);
         Origin origin = recorded != null ? recorded : ofClaimant;
-        return origin != null && !origin.chosen();
+        return state.has(Feature.LAPSING_OWNERS) && origin != null && !origin.chosen();
     }
 
     void remove(String job) {

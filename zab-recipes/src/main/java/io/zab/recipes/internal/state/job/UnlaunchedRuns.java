@@ -35,10 +35,12 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
             Codec.records(Row.class),
             (name, row) -> row.entries().size() * Charges.ofRow(name));
     private final JobState jobs;
+    private final JobRuns runs;
 
-    UnlaunchedRuns(ReplicatedState state, JobState jobs) {
+    UnlaunchedRuns(ReplicatedState state, JobState jobs, JobRuns runs) {
         super(state, UnlaunchedRunCommand.class);
         this.jobs = jobs;
+        this.runs = runs;
     }
 
     private List<Entry> entries(String name) {
@@ -70,19 +72,19 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
             return false;
         }
         if (covers(back, job.current())) {
-            if (jobs.isRevoked(job.current().token())) {
-                jobs.endUnreportedRun(name);
+            if (runs.isRevoked(job.current().token())) {
+                runs.endUnreportedRun(name);
                 return false;
             }
             add(name, job.current(), true);
-            jobs.setCurrent(name, JobRow.Run.NONE);
+            runs.setCurrent(name, JobRow.Run.NONE);
             return true;
         }
         for (Entry entry : entries(name)) {
             if (!entry.givenBack() && covers(back, entry.run())) {
                 forget(name, entry.run()::equals);
                 add(name, entry.run(), true);
-                jobs.setCurrent(name, job.current());
+                runs.setCurrent(name, job.current());
                 return true;
             }
         }
@@ -97,11 +99,11 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
     }
 
     private Object reclaim(UnlaunchedRunCommand.Reclaim reclaim) {
-        Refusal refusal = JobState.checkTime(reclaim.time());
+        Refusal refusal = JobRuns.checkTime(reclaim.time());
         if (refusal != null) {
             return refusal;
         }
-        JobState.Runner runner = jobs.entitled(reclaim.runner(), reclaim.revision());
+        JobRunners.Runner runner = runs.entitled(reclaim.runner(), reclaim.revision());
         JobRow job = runner == null ? null : jobs.job(runner.name());
         if (runner == null || job == null || job.current().exists()) {
             return false;
@@ -119,13 +121,13 @@ public final class UnlaunchedRuns extends RecipeState<UnlaunchedRunCommand> {
                 reclaim.time(),
                 run.attempt(),
                 run.triggered());
-        jobs.setCurrent(runner.name(), reclaim.skip() ? JobRow.Run.NONE : claimed);
+        runs.setCurrent(runner.name(), reclaim.skip() ? JobRow.Run.NONE : claimed);
         return true;
     }
 
     /** Remembers a run that ends with its runner, whose process may yet give it back. */
     void onRunnerLost(String name, JobRow.Run run) {
-        if (state.has(Feature.UNLAUNCHED_RUNS) && !jobs.isRevoked(run.token())) {
+        if (state.has(Feature.UNLAUNCHED_RUNS) && !runs.isRevoked(run.token())) {
             add(name, run, false);
         }
     }
