@@ -157,7 +157,7 @@ class OnlineBackupTest extends BackupFixture {
         assertThatThrownBy(source.node().admin().backup(file, Duration.ofMillis(300))::join)
                 .hasCauseInstanceOf(DeadlinePassedException.class);
         source.write("still serving");
-        resume.release();
+        resume.release(2); // The trial snapshot writes a view too.
         source.node().close();
         assertThat(file.getParent()).isEmptyDirectory();
     }
