@@ -199,7 +199,7 @@ record ZabProperties(
      * The options of the recipes.
      *
      * @param lease How long this node's holds stay valid without a quorum. The default is three follower timeouts,
-     *     or 6s in a client.
+     *     or 15s in a client.
      * @param releaseOnDisconnect Whether the leader frees this node's holds as soon as its port refuses connections.
      *     Enable it only if your resources check fencing tokens.
      * @param heapCapacity State that this node's heap holds. The default is an estimate from the maximum heap.

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 public final class ClientsCommand implements Callable<Integer> {
     /** Longer than a lease and the cluster's grace after it, so that every lost hold shows. */
-    private static final long FAULT_MILLIS = 10_000;
+    private static final long FAULT_MILLIS = 22_000;
 
     private static final int MESSAGE_BYTES = 50_000;
 

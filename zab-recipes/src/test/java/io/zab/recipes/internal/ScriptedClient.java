@@ -50,6 +50,10 @@ public final class ScriptedClient {
     private final List<Wire> wires = new ArrayList<>();
 
     ScriptedClient(ScriptedCluster.Node node, String firstToken, long process) {
+        this(node, firstToken, process, ScriptedCluster.LEASE);
+    }
+
+    ScriptedClient(ScriptedCluster.Node node, String firstToken, long process, Duration lease) {
         token = firstToken;
         server = node::gateway;
         host = new RemoteHost(
@@ -59,7 +63,7 @@ public final class ScriptedClient {
                         this::readToken,
                         new UUID(0, process),
                         process << 32,
-                        ScriptedCluster.LEASE,
+                        lease,
                         Duration.ofSeconds(10),
                         false,
                         firstToken.equals("any") ? "" : "host 1.0"));

@@ -387,7 +387,11 @@ public final class ScriptedCluster {
 
     /** Starts a client of a node, and lets it attach. */
     public ScriptedClient connect(int node, String token) {
-        ScriptedClient client = new ScriptedClient(node(node), token, ++processes);
+        return connect(node, token, LEASE);
+    }
+
+    public ScriptedClient connect(int node, String token, Duration lease) {
+        ScriptedClient client = new ScriptedClient(node(node), token, ++processes, lease);
         clients.add(client);
         client.host.start();
         run();

@@ -56,6 +56,7 @@ final class Services implements AutoCloseable {
                 "zab.servers", numbers.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
         settings.setProperty("zab.token", "0123456789abcdef");
         settings.setProperty("zab.tls.enabled", "false");
+        settings.setProperty("zab.recipes.lease", "6s");
         settings.setProperty("zab.propose-timeout", "5s");
         settings.setProperty("zab.shutdown-hook", "off");
         Zab zab = Zab.start(settings);
@@ -69,7 +70,7 @@ final class Services implements AutoCloseable {
         return running.values().stream().map(Running::client).toList();
     }
 
-    /** A client is ready for a lease after its last contact, so one that is not ready holds nothing. */
+    /** A client is ready for 6 s after its last contact. That is its lease here, so one that is not ready holds nothing. */
     boolean holdNothing() {
         return running.values().stream()
                 .noneMatch(each -> each.zab.health().ready().ok());

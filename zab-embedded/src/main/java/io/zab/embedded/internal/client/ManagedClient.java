@@ -91,7 +91,7 @@ public final class ManagedClient implements Backend {
                 .map(Check::failed)
                 .orElseGet(() -> Check.passed(
                         connection.server() == null
-                                ? "the client lost its server less than a lease ago, and is reconnecting"
+                                ? "the client lost its server a moment ago, and is reconnecting"
                                 : "the client uses the server " + connection.server()));
         return new NodeHealth(
                 fatal == null ? Check.passed("the client is running") : Check.failed(fatal),

@@ -20,8 +20,8 @@ public record ClientSettings(
         Duration proposeTimeout,
         boolean waitForRoom,
         String description) {
-    /** It is longer than a node's, because a change of servers may follow an election. */
-    public static final Duration DEFAULT_LEASE = Duration.ofSeconds(6);
+    /** It is longer than a node's, because a service may be starved of CPU, and a move may follow an election. */
+    public static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
     @Override
     public String toString() {

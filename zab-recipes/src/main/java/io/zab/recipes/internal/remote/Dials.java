@@ -35,8 +35,8 @@ final class Dials implements ServerLink.Owner {
 
     void dialIfDue(long unservedTicks, boolean wasAttached) {
         long ticks = host.uplink.ticks();
-        // Haste pays only while a lease can be saved, or to skip a dead address at the start.
-        boolean hurry = unservedTicks <= Uplink.TICKS_PER_LEASE && (wasAttached || links.isEmpty());
+        // Haste pays only in the first round of an outage, or to skip a dead address at the start.
+        boolean hurry = unservedTicks <= Uplink.ROUND_TICKS && (wasAttached || links.isEmpty());
         if (ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS) && links.stream().noneMatch(ServerLink::awaitsProcess)) {
             dialTick = ticks;
             dial();

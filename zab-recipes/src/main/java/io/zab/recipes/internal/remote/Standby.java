@@ -15,7 +15,7 @@ final class Standby implements ServerLink.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     private static final int HEAD_START_TICKS = 4;
-    private static final int BACKOFF_TICKS_MAX = 10 * Uplink.TICKS_PER_LEASE;
+    private static final int BACKOFF_TICKS_MAX = 10 * Uplink.ROUND_TICKS;
 
     private enum State {
         /** There is no link. */
@@ -49,7 +49,7 @@ final class Standby implements ServerLink.Owner {
             }
         } else if (link.ticksSinceAsked() >= Uplink.WELCOME_TICKS) {
             link.fail("it did not answer");
-        } else if (state == State.READY && link.ticksSinceAsked() >= Uplink.TICKS_PER_LEASE) {
+        } else if (state == State.READY && link.ticksSinceAsked() >= Uplink.ROUND_TICKS) {
             ask();
             closeIfTokenChanged(link);
         }
@@ -78,9 +78,8 @@ final class Standby implements ServerLink.Owner {
 
     /** Delays the next link. That lets a failover end first, and spreads the handshakes of many clients. */
     void postpone() {
-        dialTick = host.uplink.ticks()
-                + Uplink.TICKS_PER_LEASE
-                + Math.floorMod(host.settings.processId(), Uplink.TICKS_PER_LEASE);
+        dialTick =
+                host.uplink.ticks() + Uplink.ROUND_TICKS + Math.floorMod(host.settings.processId(), Uplink.ROUND_TICKS);
         backoffTicks = 1;
     }
 

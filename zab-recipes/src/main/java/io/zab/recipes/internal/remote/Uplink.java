@@ -20,13 +20,15 @@ import org.slf4j.LoggerFactory;
 final class Uplink implements ServerLink.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
-    /** Time is counted in ticks: this many per lease, or per default lease if that is shorter. */
-    static final int TICKS_PER_LEASE = 24;
+    /** A round sets the pace of moves, so that a longer lease does not slow them. A shorter lease replaces it. */
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    static final int SILENCE_TICKS = TICKS_PER_LEASE / 3;
+    static final int ROUND_TICKS = 24;
+
+    static final int SILENCE_TICKS = ROUND_TICKS / 3;
 
     /** A link that waits this long for a welcome has failed. */
-    static final int WELCOME_TICKS = 2 * TICKS_PER_LEASE;
+    static final int WELCOME_TICKS = 2 * ROUND_TICKS;
 
     private static final int PING_TICKS = 4;
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -79,7 +81,7 @@ final class Uplink implements ServerLink.Owner {
         this.standby = new Standby(host, dialer);
         this.dials = new Dials(host, dialer);
         this.leaseNanos = host.settings.lease().toNanos();
-        this.tickNanos = Math.min(leaseNanos, ClientSettings.DEFAULT_LEASE.toNanos()) / TICKS_PER_LEASE;
+        this.tickNanos = Math.min(leaseNanos, ROUND_NANOS) / ROUND_TICKS;
     }
 
     boolean isAttached() {
@@ -308,7 +310,7 @@ final class Uplink implements ServerLink.Owner {
         state = State.ATTACHED;
         heardTick = ticks;
         servedTick = ticks;
-        readyUntil = host.process().scheduler().now() + TICKS_PER_LEASE * tickNanos;
+        readyUntil = host.process().scheduler().now() + ROUND_TICKS * tickNanos;
         refused = false;
         wrongCluster = false;
         dials.closeAll();

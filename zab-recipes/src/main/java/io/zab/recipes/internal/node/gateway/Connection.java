@@ -322,7 +322,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     void countSilence(long nanos) {
-        long limit = isAttached() ? caller().hello().leaseNanos() / 3 : handshake.silenceLimitNanos();
+        long limit = isAttached() ? caller().silenceLimitNanos() : handshake.silenceLimitNanos();
         if (maySend() && silentNanos >= limit) {
             close(Frame.Reason.UNAVAILABLE, "the client was silent for " + limit / 1_000_000 + " ms");
         }

@@ -24,6 +24,9 @@ final class Handshake {
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long STANDBY_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
+    /** The part of its lease in which a client that was cut off can still attach again. */
+    private static final long MOVE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private enum Phase {
         /** The server awaits the hello. */
         NEW,
@@ -36,7 +39,12 @@ final class Handshake {
     }
 
     /** What exists once the token is accepted. */
-    record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {}
+    record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {
+        /** Returns how long the client may be silent. A slow one keeps its link for most of its lease. */
+        long silenceLimitNanos() {
+            return Math.max(hello.leaseNanos() / 3, hello.leaseNanos() - MOVE_NANOS);
+        }
+    }
 
     private final Gateway gateway;
     private final RecipeProcess process;
@@ -75,7 +83,10 @@ final class Handshake {
     }
 
     long silenceLimitNanos() {
-        return standby ? STANDBY_SILENCE_NANOS : HANDSHAKE_NANOS;
+        if (standby) {
+            return STANDBY_SILENCE_NANOS;
+        }
+        return isAuthenticated() ? Math.max(HANDSHAKE_NANOS, caller().silenceLimitNanos()) : HANDSHAKE_NANOS;
     }
 
     /** Returns false if the frame breaks the protocol. */
