@@ -11,8 +11,15 @@ import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Calls that need a version which waits for an operator. */
 class HeldUpgradeCallsTest {
@@ -63,5 +70,46 @@ class HeldUpgradeCallsTest {
         cluster.completeUpgrade();
         assertThat(cluster.await(zab.config().get("key"))).isEmpty();
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
+    }
+
+    @Test
+    @Timeout(60)
+    void lockViewOfAClientWaitsUntilTheUpgradeIsFinished() throws Exception {
+        holdAt(3);
+        Engine zab = cluster.connect(2, "any").zab;
+        Lock lock = zab.lock("lock").asLock();
+        FutureTask<Boolean> timed = new FutureTask<>(() -> lock.tryLock(1, TimeUnit.DAYS));
+        FutureTask<Boolean> patient = new FutureTask<>(zab.lock("other").asLock()::lock, true);
+
+        for (FutureTask<Boolean> call : List.of(timed, patient)) {
+            Thread caller = new Thread(call);
+            caller.setDaemon(true);
+            caller.start();
+            advanceUntil(zab, () -> call.isDone() || isPausing(caller));
+        }
+        synchronized (zab.process()) {
+            cluster.completeUpgrade();
+        }
+        advanceUntil(zab, () -> timed.isDone() && patient.isDone());
+
+        assertThat(timed.get()).isTrue();
+        assertThat(patient.get()).isTrue();
+    }
+
+    private static boolean isPausing(Thread caller) {
+        return Stream.of(caller.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("pause"));
+    }
+
+    /** The client's monitor keeps the callers' threads out of the scripted cluster while it runs. */
+    private void advanceUntil(Engine client, BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            synchronized (client.process()) {
+                cluster.advance(Duration.ofMillis(10));
+            }
+        }
     }
 }

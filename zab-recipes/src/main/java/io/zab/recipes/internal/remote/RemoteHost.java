@@ -2,7 +2,6 @@ package io.zab.recipes.internal.remote;
 
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
-import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
@@ -25,6 +24,7 @@ import io.zab.recipes.internal.process.Platform;
 import io.zab.recipes.internal.process.ProcessKind;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
+import io.zab.recipes.internal.process.UpgradeHeldException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -164,7 +164,7 @@ public final class RemoteHost implements RecipeHost {
 
     /** Fails the waiting calls, because the cluster serves no client until an operator acts. */
     void onUpgradeHeld(String problem) {
-        NotAppliedException refusal = new NotAppliedException("Not applied: " + problem);
+        UpgradeHeldException refusal = new UpgradeHeldException(problem);
         commands.refuse(refusal);
         reads.refuse(refusal);
         process().claims().failAll(refusal);

@@ -8,6 +8,7 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.process.BlockingCalls;
+import io.zab.recipes.internal.process.UpgradeHeldException;
 import io.zab.recipes.internal.process.Wait;
 import io.zab.transport.Waiting;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThreadOwnedLock implements Lock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-    private static final long OVERLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The holds of one node's threads. An entry exists only while its thread owns the lock. */
     public static final class Owners {
@@ -99,7 +100,7 @@ public final class ThreadOwnedLock implements Lock {
     }
 
     /**
-     * To a caller of {@link Lock}, an outage or overload only means that the lock is not available, so the wait
+     * To a caller of {@link Lock}, an outage, overload or held upgrade only means that the lock is not available, so the wait
      * continues.
      */
     private <E extends Exception> boolean acquire(long waitNanos, Attempt<E> attempt) throws E {
@@ -109,6 +110,7 @@ public final class ThreadOwnedLock implements Lock {
         }
         long start = System.nanoTime();
         long left = waitNanos;
+        boolean warnedOfUpgrade = false;
         do {
             try {
                 Optional<Hold> hold = attempt.run(left);
@@ -117,7 +119,13 @@ public final class ThreadOwnedLock implements Lock {
             } catch (SessionLostException | DeadlinePassedException e) {
                 LOG.warn("A thread could not get {} yet: {}", this, e.getMessage());
             } catch (OverloadedException e) {
-                pause(Math.min(left, OVERLOAD_PAUSE_NANOS));
+                pause(Math.min(left, RETRY_PAUSE_NANOS));
+            } catch (UpgradeHeldException e) {
+                if (!warnedOfUpgrade) {
+                    LOG.warn("A thread could not get {} yet: {}", this, e.getMessage());
+                }
+                warnedOfUpgrade = true;
+                pause(Math.min(left, RETRY_PAUSE_NANOS));
             }
             left = waitNanos == Wait.FOREVER ? waitNanos : waitNanos - (System.nanoTime() - start);
         } while (left > 0);
