@@ -184,8 +184,15 @@ final class Comparison {
                             all.keySet().stream().filter(this::isServingVoter).toList();
                     return sides(all).stream().anyMatch(side -> side.containsAll(serving))
                             && !serving.isEmpty()
+                            && !differsOnEveryVoter(all)
                             && serving.stream().allMatch(other -> contradicts(all, node, other));
                 });
+    }
+
+    /** Returns whether three or more voters have all reported, and no two agree. No majority can then decide a dispute. */
+    private boolean differsOnEveryVoter(Map<PeerId, Digest> all) {
+        return voters.size() >= 3
+                && sides(all).stream().filter(side -> votersIn(side) == 1).count() == voters.size();
     }
 
     /** Two codes with the same 64-bit hash of the empty state differ only by the mounts' versions. */

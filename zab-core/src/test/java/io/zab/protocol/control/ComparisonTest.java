@@ -29,6 +29,10 @@ class ComparisonTest {
         }
     }
 
+    private void setStanding(int node, Standing standing) {
+        comparison.add(PeerId.of(node), new Reported(comparison.position, 1, standing));
+    }
+
     private void nextComparison() {
         comparison = comparison.next(new Zxid(comparison.position.value() + 1), CONFIRMING, VOTERS);
     }
@@ -62,6 +66,30 @@ class ComparisonTest {
 
         report(2, 1, 0, 8, 8);
         assertThat(comparison.verdict(THIRD).isContradicted()).isFalse();
+    }
+
+    @Test
+    void twoServingVotersThatDisagreeDisputeNoNewObserver() {
+        hashes(7, 8);
+        report(4, 1, 0, 9, 9);
+        setStanding(4, Standing.UNCHECKED);
+        assertThat(comparison.verdict(PeerId.of(4)).isContradicted()).isFalse();
+    }
+
+    @Test
+    void loneServingVoterDisputesNoNodeIfNoTwoVotersAgree() {
+        hashes(7, 8, 9);
+        setStanding(2, Standing.DISPUTED);
+        setStanding(3, Standing.UNCHECKED);
+        assertThat(comparison.verdicts().values()).noneMatch(Verdict::isContradicted);
+    }
+
+    @Test
+    void suspendedVoterDoesNotExcuseANodeThatIsWrongInAnotherWay() {
+        hashes(7, 8, 9);
+        setStanding(2, Standing.SUSPENDED);
+        setStanding(3, Standing.UNCHECKED);
+        assertThat(comparison.verdict(THIRD)).isEqualTo(Verdict.DISPUTED);
     }
 
     @Test
