@@ -9,13 +9,18 @@ final class Schedule {
     /** Routine comparisons pause for this multiple of the time that hashing took, which bounds their cost. */
     private static final int PAUSE_FACTOR = 100;
 
+    /** Starts that keep coming postpone the full comparison for at most this long. */
+    private static final long POSTPONEMENT_MAX = 600 * SECOND;
+
     private boolean urgent;
     private boolean changed;
     private boolean joined;
+    private long joinedAt;
     private long activeAt;
     private long hashNanos;
 
     Schedule(long now) {
+        joinedAt = now;
         activeAt = now;
     }
 
@@ -37,8 +42,11 @@ final class Schedule {
 
     /** Reports that a node compares at its start. A full comparison follows the last start, unless the state needs one sooner. */
     void onStart(long now) {
+        if (!joined) {
+            joinedAt = now;
+        }
         joined = true;
-        if (!changed) {
+        if (!changed && now - joinedAt < POSTPONEMENT_MAX) {
             postpone(now);
         }
     }

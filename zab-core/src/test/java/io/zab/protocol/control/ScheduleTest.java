@@ -47,4 +47,14 @@ class ScheduleTest {
         schedule.onComparison(true);
         assertThat(schedule.isDue(5 * SECOND, 0)).isTrue();
     }
+
+    @Test
+    void frequentStartsPostponeTheFullComparisonOnlyForTenMinutes() {
+        for (long second = 1000; second <= 1630; second += 30) {
+            schedule.onObserverJoined(second * SECOND);
+            schedule.onStart(second * SECOND);
+            schedule.onComparison(true);
+            assertThat(schedule.isDue(second * SECOND, 0)).isEqualTo(second == 1630);
+        }
+    }
 }
