@@ -21,6 +21,9 @@ final class TrialSnapshots {
     /** A larger state gets no trial, because the state machine may copy it and block the next transaction. */
     private static final long STATE_BYTES_MAX = 16 << 20;
 
+    /** After so few commands, the heap in use is probably the application's, and a quarter of the heap holds the state. */
+    private static final long SMALL_INPUT_BYTES = 64 << 10;
+
     private static final String EMPTY =
             "has no bytes. Snapshots replace the log, so a restart loses the writes that precede one. Make snapshot()"
                     + " write the whole state, and restore read it. Ignore this if there is no state to keep";
@@ -72,16 +75,16 @@ final class TrialSnapshots {
 
     private boolean isDue(Machine machine) {
         long input = machines.inputBytes(machine.mount().id());
+        Runtime jvm = Runtime.getRuntime();
         return input > 0
                 && input <= STATE_BYTES_MAX
                 && !(machine.state() instanceof SizedState sized && sized.stateBytes() > STATE_BYTES_MAX)
-                && heapHoldsCopies();
+                && heapHoldsCopies(input, jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory());
     }
 
     /** A state can be much larger than its commands, but not than the heap in use. Serializing it may take two copies. */
-    private static boolean heapHoldsCopies() {
-        Runtime jvm = Runtime.getRuntime();
-        return jvm.totalMemory() - jvm.freeMemory() <= jvm.maxMemory() / 3;
+    static boolean heapHoldsCopies(long inputBytes, long usedBytes, long heapBytes) {
+        return usedBytes <= (inputBytes <= SMALL_INPUT_BYTES ? heapBytes / 4 * 3 : heapBytes / 3);
     }
 
     private void write(String name, Snapshot view) {
