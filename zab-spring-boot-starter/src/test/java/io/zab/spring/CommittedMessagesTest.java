@@ -10,9 +10,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.Role;
 import io.zab.embedded.Zab;
@@ -23,6 +25,8 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.spring.internal.send.SendBuffer;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -89,6 +93,27 @@ class CommittedMessagesTest {
             assertRollsBack(LimitExceededException.class, () -> send(3, 4));
             assertReceives(3);
         });
+    }
+
+    @Test
+    void timedSendRollsBackAtOnceWhileItsVersionIsHeld() throws Exception {
+        Path backup = directory.resolve("cluster.backup");
+        try (var archive = FileSystems.newFileSystem(Path.of("../compatibility/recipes/0.2.0/backup.zip"))) {
+            Files.copy(archive.getPath("cluster.backup"), backup);
+        }
+        Backups.restore(backup, directory.resolve("node-1"), "fixture", 1, Backups.verify(backup), 1L << 27);
+        var application = Contexts.singleNode(directory)
+                .withPropertyValues("zab.cluster=fixture", "zab.hold-upgrades=true", "zab.propose-timeout=10m")
+                .withBean(ObjectMapper.class, () -> new ObjectMapper());
+        OfferOptions timed = OfferOptions.defaults().deliverAt(Instant.EPOCH);
+
+        run(
+                application,
+                () -> assertThat(CompletableFuture.runAsync(() -> commit(() -> template.send("orders", 0, timed))))
+                        .failsWithin(Contexts.DEADLINE)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(NotAppliedException.class)
+                        .withMessageContaining("zab finish-upgrade"));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Holds operations back until a version of the mount is active, and asks for its activation meanwhile. The node itself
  * would hold all later records back behind such a record, including those that keep the session alive. All methods but
- * {@link #isOpen} run under the monitor.
+ * {@link #isOpen} and {@link #isHeld} run under the monitor.
  */
 public final class VersionGate {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -35,6 +35,11 @@ public final class VersionGate {
     /** Returns whether a record of this version may be proposed at once. Any thread. */
     public boolean isOpen() {
         return process.host().activeVersion() >= version && !polling;
+    }
+
+    /** Returns whether the version waits for an operator. Any thread. */
+    public boolean isHeld() {
+        return process.host().activeVersion() < version && process.host().heldUpgrade() != null;
     }
 
     /**

@@ -145,7 +145,8 @@ public final class SendBuffer implements AutoCloseable {
             await(timeoutNanos, () -> !availability.isStarting());
             availability.requireNoOutage();
             for (PreparedOffer offer : offers) {
-                if (!await(timeoutNanos, offer::isSupported)) {
+                await(timeoutNanos, () -> offer.isSupported() || offer.isHeld());
+                if (!offer.isSupported()) {
                     throw new NotAppliedException("Not applied: " + offer.describeUnsupported());
                 }
             }

@@ -95,14 +95,24 @@ public final class PreparedOffer {
 
     /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
     public boolean isSupported() {
-        VersionGate gate = timeMillis != null
-                ? process.gate(Feature.TIMED_OFFERS)
-                : key != null ? process.gate(Feature.OFFER_KEYS) : null;
+        VersionGate gate = gate();
         if (gate == null || gate.isOpen()) {
             return true;
         }
         process.host().requestVersion();
         return false;
+    }
+
+    /** Returns whether the offer stays unsupported until an operator acts. */
+    public boolean isHeld() {
+        VersionGate gate = gate();
+        return gate != null && gate.isHeld();
+    }
+
+    private @Nullable VersionGate gate() {
+        return timeMillis != null
+                ? process.gate(Feature.TIMED_OFFERS)
+                : key != null ? process.gate(Feature.OFFER_KEYS) : null;
     }
 
     /** Returns why the offer is not supported. */
