@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,8 @@ class SettingTest {
         config.as(TextCodecs.longs()).put("text", 10_000_000L).get();
         config.as(Codec.longs()).put("number", 10_000_000L).get();
         config.as(Codec.strings()).put("name", "shop").get();
+        config.as(TextCodecs.longs()).put("typed", 10_000_000L).get();
+        config.as(TextCodecs.longs()).put("watched", 10_000_000L).get();
         Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -69,9 +73,20 @@ class SettingTest {
             config.setting("name", Codec.strings(), "").get();
 
             config.setting("text", Codec.longs(), 1L).get();
-            TypedConfig<Long> binary = config.as(Codec.longs());
-            binary.get("text").get();
-            binary.get("text").get();
+            config.as(Codec.longs()).get("typed").get();
+            config.as(Codec.longs()).get("typed").get();
+            CompletableFuture<Long> watched = new CompletableFuture<>();
+            try (Watch watch = config.watch("watched", new Watcher() {
+                @Override
+                public void onReset(List<Entry> entries) {
+                    watched.complete(entries.get(0).value(Codec.longs()));
+                }
+
+                @Override
+                public void onChanges(List<Change> changes) {}
+            })) {
+                watched.get(1, TimeUnit.MINUTES);
+            }
             config.setting("name", TextCodecs.strings(), "").get();
         } finally {
             logger.setLevel(before);
@@ -83,7 +98,8 @@ class SettingTest {
                 .filteredOn(line -> line.contains("misread"))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("text\"", "Use TextCodecs"),
-                        line -> assertThat(line).contains("A configuration value", "Use TextCodecs"),
+                        line -> assertThat(line).contains("typed\"", "Use TextCodecs"),
+                        line -> assertThat(line).contains("watched\"", "Use TextCodecs"),
                         line -> assertThat(line).contains("name\"", "Codec.strings()"));
     }
 

@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.node;
 
 import io.zab.concurrent.ZabFuture;
-import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.KeyHistory;
@@ -11,7 +10,6 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.config.KeyReads;
 import io.zab.recipes.internal.state.config.ConfigState;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +22,10 @@ record NodeKeyReads(RecipeProcess process, ConfigState config) implements KeyRea
     }
 
     @Override
-    public CompletableFuture<Optional<Entry>> getLocal(String key) {
+    public <T> CompletableFuture<T> getLocal(String key, Function<ConfigView, T> reader) {
         return process.host().isSuspended()
                 ? ZabFuture.failed(RecipeProcess.suspendedException())
-                : ZabFuture.completed(process.callLocked(config::view).get(key));
+                : ZabFuture.completed(reader.apply(process.callLocked(config::view)));
     }
 
     @Override

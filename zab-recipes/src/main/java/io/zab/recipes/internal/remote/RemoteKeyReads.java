@@ -2,7 +2,6 @@ package io.zab.recipes.internal.remote;
 
 import io.zab.NotAppliedException;
 import io.zab.recipes.Limits;
-import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Query;
@@ -13,7 +12,6 @@ import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.config.KeyReads;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +32,13 @@ final class RemoteKeyReads implements KeyReads {
     }
 
     @Override
-    public CompletableFuture<Optional<Entry>> getLocal(String key) {
+    public <T> CompletableFuture<T> getLocal(String key, Function<ConfigView, T> reader) {
         return process.operation(
                 completion -> process.runLocked(() -> process.views()
                         .fetch(
                                 new Query.Versions(key, 1),
                                 RecipeProcess.onAnswer(completion, answer -> completion.complete(answer, null)))),
-                answer -> ConfigView.excerpt((Answer) answer).get(key));
+                answer -> reader.apply(ConfigView.excerpt((Answer) answer)));
     }
 
     @Override

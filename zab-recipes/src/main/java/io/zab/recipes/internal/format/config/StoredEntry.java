@@ -10,14 +10,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The public view of a {@link Version}. Two are equal if they have the same key and revision. */
 public final class StoredEntry implements Entry {
     private final String key;
     private final Version version;
+    private final BiConsumer<Codec<?>, byte[]> onDecode;
 
     StoredEntry(String key, Version version) {
+        this(key, version, (codec, bytes) -> {});
+    }
+
+    private StoredEntry(String key, Version version, BiConsumer<Codec<?>, byte[]> onDecode) {
+        this.onDecode = onDecode;
         this.key = key;
         this.version = version;
     }
@@ -27,7 +34,12 @@ public final class StoredEntry implements Entry {
     }
 
     public StoredEntry withKey(String other) {
-        return new StoredEntry(other, version);
+        return new StoredEntry(other, version, onDecode);
+    }
+
+    /** Returns an equal entry that reports each codec which has decoded it. The listener must not change the bytes. */
+    public StoredEntry onDecode(BiConsumer<Codec<?>, byte[]> listener) {
+        return new StoredEntry(key, version, listener);
     }
 
     @Override
@@ -43,7 +55,9 @@ public final class StoredEntry implements Entry {
     @Override
     public <T> T value(Codec<T> codec) {
         try {
-            return codec.decode(value());
+            T decoded = codec.decode(value());
+            onDecode.accept(codec, version.value());
+            return decoded;
         } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "Cannot decode revision " + revision() + " of key " + Checks.quote(key) + ": " + e

@@ -10,7 +10,6 @@ import io.zab.recipes.config.Registration;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
-import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Checks;
@@ -41,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigHandle implements ConfigStore {
     private final RecipeProcess process;
     final KeyReads keys;
+    final CodecWarnings warnings = new CodecWarnings();
     private final Watches watches;
     private final Registrations registrations;
     private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
@@ -50,13 +50,16 @@ public final class ConfigHandle implements ConfigStore {
     public ConfigHandle(RecipeProcess process) {
         this.process = process;
         this.keys = process.views().keys();
-        this.watches = new Watches(process, keys);
+        this.watches = new Watches(process, keys, warnings);
         this.registrations = new Registrations(process);
     }
 
     @Override
     public CompletableFuture<Optional<Entry>> get(String key) {
-        return read(Checks.name("key", key), new Query.Versions(key, 1), view -> view.get(key));
+        return read(
+                Checks.name("key", key),
+                new Query.Versions(key, 1),
+                view -> view.get(key).map(warnings::checked));
     }
 
     @Override
@@ -65,7 +68,7 @@ public final class ConfigHandle implements ConfigStore {
         if (refusal != null || process.isClosed()) {
             return ZabFuture.failed(refusal != null ? refusal.toException() : process.closedException());
         }
-        return keys.getLocal(key);
+        return keys.getLocal(key, view -> view.get(key).map(warnings::checked));
     }
 
     @Override
@@ -75,12 +78,15 @@ public final class ConfigHandle implements ConfigStore {
         return read(
                 Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
                 new Query.Entries(prefix, afterKey, max),
-                view -> view.list(prefix, afterKey, max));
+                view -> warnings.checked(view.list(prefix, afterKey, max)));
     }
 
     @Override
     public CompletableFuture<List<Entry>> history(String key) {
-        return read(Checks.name("key", key), new Query.Versions(key, Limits.KEY_VERSIONS), view -> view.history(key));
+        return read(
+                Checks.name("key", key),
+                new Query.Versions(key, Limits.KEY_VERSIONS),
+                view -> warnings.checked(view.history(key)));
     }
 
     /** See {@link KeyReads#read}. */
@@ -178,15 +184,9 @@ public final class ConfigHandle implements ConfigStore {
     }
 
     @Override
-    public <T> TypedConfig<T> as(Codec<T> codec) {
-        return ConfigStore.super.as(new MismatchWarningCodec<>(codec, "A configuration value"));
-    }
-
-    @Override
     public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
         Checks.require(Checks.name("key", key));
-        Codec<T> checked = new MismatchWarningCodec<>(codec, "The setting " + Checks.quote(key));
-        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, checked, defaultValue);
+        LiveSetting<T> setting = new LiveSetting<>(this, firstReads, key, codec, defaultValue);
         keys.follow(key, setting);
         return setting;
     }

@@ -1,12 +1,10 @@
 package io.zab.recipes.internal.process.config;
 
-import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.Version;
 import io.zab.recipes.internal.process.RecipeHost;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,7 @@ public interface KeyReads {
     /** Reads linearizably. The reader runs without the monitor, on a view that has at least what the query selects. */
     <T> CompletableFuture<T> read(Query query, Function<ConfigView, T> reader);
 
-    CompletableFuture<Optional<Entry>> getLocal(String key);
+    <T> CompletableFuture<T> getLocal(String key, Function<ConfigView, T> reader);
 
     // ---- Settings; any thread
 

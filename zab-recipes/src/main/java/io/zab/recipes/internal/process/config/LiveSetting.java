@@ -152,9 +152,13 @@ public final class LiveSetting<T> implements Setting<T> {
     }
 
     private T decode(Optional<Entry> entry) throws IOException {
-        return entry.isEmpty()
-                ? defaultValue
-                : Objects.requireNonNull(codec.decode(entry.get().value()), "the codec returned null");
+        if (entry.isEmpty()) {
+            return defaultValue;
+        }
+        byte[] bytes = entry.get().value();
+        T value = Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
+        store.warnings.check(key, codec, bytes);
+        return value;
     }
 
     private void report(long revision, Exception error) {

@@ -8,7 +8,6 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Registration;
 import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Txn;
-import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.format.Checks;
@@ -63,7 +62,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.name("key", full),
                 new Query.Versions(full, 1),
-                view -> view.get(full).map(this::local));
+                view -> view.get(full).map(store.warnings::checked).map(this::local));
     }
 
     @Override
@@ -78,7 +77,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.range("max", max, 1, Limits.PAGE_ENTRIES),
                 new Query.Entries(start, after, max),
-                view -> local(view.list(start, after, max)));
+                view -> local(store.warnings.checked(view.list(start, after, max))));
     }
 
     @Override
@@ -87,7 +86,7 @@ public final class NamespacedConfig implements ConfigStore {
         return store.read(
                 Checks.name("key", full),
                 new Query.Versions(full, Limits.KEY_VERSIONS),
-                view -> local(view.history(full)));
+                view -> local(store.warnings.checked(view.history(full))));
     }
 
     @Override
@@ -123,11 +122,6 @@ public final class NamespacedConfig implements ConfigStore {
     @Override
     public Registration register(String key, byte[] value) {
         return store.register(full(key), value);
-    }
-
-    @Override
-    public <T> TypedConfig<T> as(Codec<T> codec) {
-        return ConfigStore.super.as(new MismatchWarningCodec<>(codec, "A configuration value"));
     }
 
     @Override

@@ -39,11 +39,13 @@ final class Watches implements StateListener {
 
     private final RecipeProcess process;
     private final KeyReads keys;
+    private final CodecWarnings warnings;
     private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
     /** Every cursor has been notified of the changes under its prefix up to this zxid. */
     private volatile long checked;
 
-    Watches(RecipeProcess process, KeyReads keys) {
+    Watches(RecipeProcess process, KeyReads keys, CodecWarnings warnings) {
+        this.warnings = warnings;
         this.process = process;
         this.keys = keys;
         process.observe(this);
@@ -233,14 +235,15 @@ final class Watches implements StateListener {
             }
             long seen = revision();
             if (needsReset || seen < view.trimmedThrough()) {
-                List<Entry> entries = view.list(prefix, "", Integer.MAX_VALUE);
+                List<Entry> entries = warnings.checked(view.list(prefix, "", Integer.MAX_VALUE));
                 needsReset = false;
                 return call(view.revision(), () -> watcher.onReset(entries));
             }
             int delivered = 0;
             Revisions log = view.log();
             for (ConfigView.Revision row = log.after(seen); row != null; row = log.after(row.zxid())) {
-                List<Change> changes = row.under(prefix);
+                List<Change> changes =
+                        row.under(prefix).stream().map(warnings::checked).toList();
                 if (!changes.isEmpty()
                         && (delivered++ == REVISIONS_PER_TURN || !call(row.zxid(), () -> watcher.onChanges(changes)))) {
                     return false;
