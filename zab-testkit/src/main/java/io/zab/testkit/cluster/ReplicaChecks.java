@@ -11,11 +11,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The assertions of a {@link TestCluster} about its nodes' states. */
 final class ReplicaChecks {
+    private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
+    private static final long REPLAY_SECONDS = 10;
+
     private record NodeState(int id, Zxid zxid, Map<String, CapturedState> states) {}
 
     private final ClusterNodes<?> nodes;
@@ -71,7 +79,33 @@ final class ReplicaChecks {
             checkRestoreReplaces(copy, state.snapshot());
             if (!copy.isBuiltIn()) {
                 checkRestoreClears(copy);
-                checkViews(fresh());
+                checkViewsInTime(fresh());
+            }
+        }
+
+        /** A repeated {@code apply} may block on a side effect, which proves nothing either. */
+        private void checkViewsInTime(Replica copy) {
+            FutureTask<Boolean> check = new FutureTask<>(() -> checkViews(copy), true);
+            Thread thread = new Thread(check, "zab-test-replay");
+            thread.setDaemon(true);
+            thread.start();
+            try {
+                check.get(REPLAY_SECONDS, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                LOG.warn(
+                        "A copy of {} did not apply the test's transactions within {} s, so a snapshot of live state may go"
+                                + " undetected. Check whether apply blocks",
+                        name,
+                        REPLAY_SECONDS);
+            } catch (InterruptedException e) {
+                throw Polling.interrupted("a copy of " + name, e);
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof Error error) {
+                    throw error;
+                }
+                throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+            } finally {
+                check.cancel(true);
             }
         }
 
@@ -90,6 +124,9 @@ final class ReplicaChecks {
         private boolean tryApply(Replica copy, List<Transaction> transactions) {
             try {
                 for (Transaction transaction : transactions) {
+                    if (Thread.currentThread().isInterrupted()) {
+                        return false;
+                    }
                     var unused = copy.applier().apply(transaction);
                 }
                 return true;

@@ -16,9 +16,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,7 +43,7 @@ class ReplicaChecksTest {
         SNAPSHOT_OMITS
     }
 
-    private static final class Tally implements TypedStateMachine<Long, Long> {
+    private static class Tally implements TypedStateMachine<Long, Long> {
         final Bug bug;
         final Function<Tally, StateDigest> digest;
         final Semaphore changed = new Semaphore(0);
@@ -160,6 +166,40 @@ class ReplicaChecksTest {
             ignored.assertReplicasAgree();
             optedOut.assertReplicasAgree();
             assertThatThrownBy(omitted::assertStateSurvivesRestore).hasMessageContaining("the digests differ");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void restoreCheckEndsIfARepeatedApplyBlocks() throws Exception {
+        BlockingQueue<Long> feed = new ArrayBlockingQueue<>(1);
+        CountDownLatch interrupted = new CountDownLatch(1);
+        class Feeding extends Tally {
+            Feeding() {
+                super(Bug.NONE, 16, tally -> StateDigest.of(1, out -> {}));
+            }
+
+            @Override
+            public Long apply(Long key, Transaction transaction) {
+                try {
+                    feed.put(key);
+                } catch (InterruptedException e) {
+                    interrupted.countDown();
+                }
+                return super.apply(key, transaction);
+            }
+        }
+        try (var cluster = TestCluster.start(1, builder -> {
+            var mount = Mount.of(1, "feed", 1, Codec.longs(), new Feeding());
+            builder.mount(mount);
+            return mount;
+        })) {
+            cluster.get(1).propose(1L).join();
+
+            cluster.assertStateSurvivesRestore();
+
+            assertThat(interrupted.await(30, TimeUnit.SECONDS)).isTrue();
         }
     }
 }
