@@ -20,7 +20,7 @@ public record Refusal(Cause cause, String message) {
         NOT_FOUND,
         IN_USE,
         SESSION_ENDED,
-        /** The client submits the claim again once its session is no longer suspected. */
+        /** The process submits the claim again once its session is no longer suspected. */
         SESSION_SUSPECTED
     }
 

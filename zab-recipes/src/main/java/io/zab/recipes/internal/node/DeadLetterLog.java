@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs a new dead letter on the leader and on its last consumer's node. A node that replays its log is neither. */
-public final class DeadLetterLog implements QueueState.DeathListener {
+final class DeadLetterLog implements QueueState.DeathListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     private final RecipeNode node;

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
-public final class LeaderPlanning implements StateListener {
+final class LeaderPlanning implements StateListener {
     /** Keeps one record, and the time for which the monitor is held, short. */
     private static final int MOVES_PER_PLAN = 512;
 

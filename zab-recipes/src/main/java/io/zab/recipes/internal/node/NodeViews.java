@@ -24,7 +24,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Computes views from a node's state on demand. */
-public final class NodeViews implements Views {
+final class NodeViews implements Views {
     final RecipeNode node;
     private final Queries queries;
     private final QueueReads queues;

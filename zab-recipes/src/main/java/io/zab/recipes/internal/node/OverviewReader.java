@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * Builds one {@link Overview}. It holds the monitor, and so delays the apply thread, for one pass over the
  * queues, workers and jobs. Lock requests are far more numerous, so it counts them afterwards in an immutable view.
  */
-public final class OverviewReader {
+final class OverviewReader {
     private record LockCounts(Kind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters) {}
 
     private final Namespace namespace;

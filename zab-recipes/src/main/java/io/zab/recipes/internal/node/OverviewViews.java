@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Splits an {@link Overview} into the parts of an answer. */
-public final class OverviewViews {
+final class OverviewViews {
     private OverviewViews() {}
 
     static Answer answer(RecipeNode node, Query.Summary query) {

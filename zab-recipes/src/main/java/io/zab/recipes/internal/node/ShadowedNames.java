@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Warns if a name that this node uses in its namespace is also in use without one. That happens when a service gains a
  * namespace and leaves its messages or keys behind. It cannot be refused, because the name may be another service's.
  */
-public final class ShadowedNames implements StateListener {
+final class ShadowedNames implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NAMES_MAX = 1000;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** On the leader, releases the {@link TimedOffers} that are due. All methods run under the monitor. */
-public final class TimedReleases implements StateListener {
+final class TimedReleases implements StateListener {
     private static final long GAP_MILLIS = 20;
     /** The clocks may be set during a wait. */
     private static final long WAIT_MAX_MILLIS = 1_000;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Announces this node's application in each session, as soon as mount version 3 is active. */
+/** Announces this process's application in each session, as soon as mount version 3 is active. */
 final class Announcer implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from
+ * The process's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from
  * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the monitor.
  */
 public abstract class Claim {

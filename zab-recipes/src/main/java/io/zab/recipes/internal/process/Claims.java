@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so
  * its outcome is never unknown. If the node waits for room, the claim also waits here for that. To cancel a claim, the
- * client proposes a withdrawal after it.
+ * process proposes a withdrawal after it.
  */
 public final class Claims {
     private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -9,7 +9,7 @@ import io.zab.recipes.internal.format.View;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Finds, in the local state, the conflicts with other deployments that keep a node from working. Any thread. */
+/** Finds the conflicts with other deployments that keep a process from working. Any thread. */
 public final class Conflicts {
     private Conflicts() {}
 

@@ -57,11 +57,8 @@ public final class Engine {
     private final ThreadOwnedLock.Owners owners = new ThreadOwnedLock.Owners();
     private final Candidates candidates;
     private final ConfigHandle config;
-
     private final WorkGroups groups;
-
     private final Latches latches;
-
     private final Jobs jobs;
     private final Consumers consumers;
 

@@ -309,7 +309,7 @@ public final class RecipeProcess {
         return null;
     }
 
-    // ---- For the recipes' clients
+    // ---- For the recipes' handles
 
     /** Proposes a record with the default deadline; see {@link RecipeHost#tryPropose}. */
     public boolean tryPropose(byte[] record, RecipeHost.Completion completion) {

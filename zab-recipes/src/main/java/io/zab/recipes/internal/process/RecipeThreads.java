@@ -47,7 +47,7 @@ public abstract class RecipeThreads implements Platform {
         return engine().process();
     }
 
-    /** Gives the client the names of its application. */
+    /** Gives the process the names of its application. */
     protected final void identify(RecipeProcess process) {
         process.setApplication(
                 new Application(options.application(), options.formerApplication(), options.namespace()));
@@ -140,7 +140,7 @@ public abstract class RecipeThreads implements Platform {
         }
     }
 
-    /** The client's state is unknown now, so its holds must not stay valid. */
+    /** The process's state is unknown now, so its holds must not stay valid. */
     private void stopAfter(Throwable failure) {
         fail(failure);
         process().close("the recipes of this process failed with " + failure);

@@ -46,7 +46,7 @@ public final class Scheduler {
         this.origin = host.nanoTime();
     }
 
-    /** Returns the nanoseconds since the client was created, which unlike the clock itself do not wrap. Any thread. */
+    /** Returns the nanoseconds since this scheduler was created, which unlike the clock itself do not wrap. Any thread. */
     public long now() {
         return host.nanoTime() - origin;
     }

@@ -3,11 +3,10 @@ package io.zab.recipes.internal.process;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.recipes.internal.format.command.InstanceCommand;
-import io.zab.recipes.internal.state.Instances;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds what this process reports to {@link Instances}. It reads no state. All methods run under the monitor. */
+/** Builds what this process reports to {@code Instances}. It reads no state. All methods run under the monitor. */
 public final class SelfDescription {
     private final RecipeProcess process;
     private final List<InstanceCommand.Rejection> rejections = new ArrayList<>();

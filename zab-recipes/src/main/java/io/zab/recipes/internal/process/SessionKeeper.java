@@ -6,7 +6,6 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.SessionCommand;
-import io.zab.recipes.internal.state.Sessions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens this process's session on first use, renews its lease, refutes suspicions, and replaces the session when its
- * lease runs out. It never adopts a session of an earlier process. See {@link Sessions} for why this is safe.
+ * lease runs out. It never adopts a session of an earlier process. See {@code Sessions} for why this is safe.
  */
 public final class SessionKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A result that any number of callers may wait for. Each gets a future of its own, so one caller's {@code cancel} or
- * {@code orTimeout} does not affect the others. The client's monitor guards it.
+ * {@code orTimeout} does not affect the others. The monitor guards it.
  *
  * @param <T> the result type
  */

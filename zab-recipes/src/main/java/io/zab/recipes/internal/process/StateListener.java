@@ -2,7 +2,7 @@ package io.zab.recipes.internal.process;
 
 import io.zab.NodeClosedException;
 
-/** Lets a recipe's client follow the state and the node. Called while the monitor is held. */
+/** Lets a recipe's handles follow the state and the process. Called while the monitor is held. */
 public interface StateListener {
     default void afterRecord() {}
 

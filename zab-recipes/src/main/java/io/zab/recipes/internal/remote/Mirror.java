@@ -11,7 +11,6 @@ import io.zab.recipes.internal.format.OwnerChange;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.node.gateway.Publisher;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.process.config.KeyReads;
@@ -124,7 +123,7 @@ final class Mirror implements Views {
         }
     }
 
-    /** Returns all views, in the order of {@link Publisher#fullView}. */
+    /** Returns all views, in the order of {@code Publisher.fullView}. */
     List<View> all() {
         List<View> all = new ArrayList<>(List.of(own));
         new TreeMap<>(claims).forEach((claim, view) -> {

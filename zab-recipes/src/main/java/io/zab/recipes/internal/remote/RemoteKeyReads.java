@@ -5,6 +5,7 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.Version;
@@ -95,9 +96,13 @@ final class RemoteKeyReads implements KeyReads {
 
     @Override
     public void fetchTurn(Query.Changes query, RecipeHost.Completion completion) {
-        process.views().fetch(query, RecipeProcess.onAnswer(completion, answer -> {
-            View.WatchPosition reached = answer.first(View.WatchPosition.class).orElseThrow();
-            completion.complete(new Turn(ConfigView.excerpt(answer), reached.reset(), !reached.more()), null);
-        }));
+        process.views()
+                .fetch(query, RecipeProcess.onAnswer(completion, answer -> completion.complete(turnIn(answer), null)));
+    }
+
+    private static Object turnIn(Answer answer) {
+        return answer.first(View.WatchPosition.class)
+                .<Object>map(reached -> new Turn(ConfigView.excerpt(answer), reached.reset(), !reached.more()))
+                .orElse(Refusal.invalid("the server sent no position for the watch"));
     }
 }

@@ -3,7 +3,6 @@ package io.zab.recipes.internal.remote;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Link;
-import io.zab.recipes.internal.node.RecipeMount;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.RecipeThreads;
 import io.zab.transport.Waiting;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs an {@link Engine} in a client, as {@link RecipeMount} does on a node. Thread-safe. */
+/** Runs an {@link Engine} in a client, as {@code RecipeMount} does on a node. Thread-safe. */
 public final class RemoteRecipes extends RecipeThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -34,6 +34,9 @@ final class ServerLink implements Link.Listener {
     }
 
     private void greet(String current, boolean standby) {
+        if (closed) {
+            return;
+        }
         token = current;
         send(new Frame.Hello(
                 Frame.PROTOCOL,

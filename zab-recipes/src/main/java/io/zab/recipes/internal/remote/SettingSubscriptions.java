@@ -11,7 +11,7 @@ import java.lang.ref.WeakReference;
  * Keeps a client subscribed to the keys of its settings. A setting cannot be closed, so its subscription ends after the
  * garbage collector has freed it. The caller holds the monitor.
  */
-public final class SettingSubscriptions {
+final class SettingSubscriptions {
     private final Views views;
     private final ReferenceQueue<Object> freed = new ReferenceQueue<>();
 

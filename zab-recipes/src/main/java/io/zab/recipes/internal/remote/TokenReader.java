@@ -2,7 +2,9 @@ package io.zab.recipes.internal.remote;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a client's token without the monitor that renewals need, because it may be in a file on a stalled disk. */
 final class TokenReader {
@@ -22,14 +24,23 @@ final class TokenReader {
         if (!reading) {
             reading = true;
             host.dispatchInternal(() -> {
-                String current = host.settings.token().get();
-                host.process().runLocked(() -> {
-                    reading = false;
-                    last = current;
-                    stopWaiting();
-                });
+                String current = null;
+                try {
+                    current = host.settings.token().get();
+                } finally {
+                    onRead(current);
+                }
             });
         }
+    }
+
+    /** @param current null if the read has failed */
+    private void onRead(@Nullable String current) {
+        host.process().runLocked(() -> {
+            reading = false;
+            last = Objects.requireNonNullElse(current, last);
+            stopWaiting();
+        });
     }
 
     /** Passes the last known token to the waiting actions. Each tick calls this, so a slow read delays no failover. */

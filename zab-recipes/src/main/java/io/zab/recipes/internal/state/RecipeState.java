@@ -67,7 +67,7 @@ public abstract class RecipeState<C extends Command> {
         return null;
     }
 
-    /** Ends one of this part's claims, because its client withdrew it or its session ended. */
+    /** Ends one of this part's claims, because its process withdrew it or its session ended. */
     protected void endClaim(ClaimId claim, boolean sessionEnded) {}
 
     /** Returns what the owner of one of this part's claims needs to know about it. */

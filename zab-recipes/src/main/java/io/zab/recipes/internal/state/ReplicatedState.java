@@ -383,7 +383,7 @@ public final class ReplicatedState {
         return part != null && mayUse(claim) && part.isHeld(claim, item, token);
     }
 
-    /** Notes that the claim's client should look at it again. */
+    /** Notes that the claim's process should look at it again. */
     public void markChanged(ClaimId claim) {
         changedClaims.add(claim);
     }

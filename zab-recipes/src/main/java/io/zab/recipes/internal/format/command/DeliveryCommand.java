@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The commands of deliveries whose crashes count as attempts. */
 public sealed interface DeliveryCommand extends Command {
-    /** The least time that a client has to begin a delivery. With less, it might never get a message. */
+    /** The least time that a process has to begin a delivery. With less, it might never get a message. */
     long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Tag(1)

@@ -1,7 +1,6 @@
 package io.zab.recipes.internal.node.gateway;
 
 import io.zab.PeerId;
-import io.zab.recipes.internal.remote.ClientSettings;
 import java.time.Instant;
 
 /**
@@ -9,7 +8,7 @@ import java.time.Instant;
  *
  * @param label stands for the client in holders, runs and authors
  * @param token the {@linkplain Rights#name name} of its token
- * @param description the client's own text; see {@link ClientSettings}
+ * @param description the client's own text; see {@code ClientSettings}
  * @param claims the number of its holds, waits, deliveries, workers and runners
  */
 public record ClientInfo(

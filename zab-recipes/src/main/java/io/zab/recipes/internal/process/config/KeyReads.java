@@ -51,6 +51,6 @@ public interface KeyReads {
     /** Returns what the last record changed in {@link #store}; null if it changed no key. */
     ConfigView.@Nullable Revision lastRevision();
 
-    /** Completes with a {@link Turn}, a refusal or a failure. A node completes before it returns. */
+    /** Completes with a {@link Turn} or a refusal as the result, or with a failure. A node completes before it returns. */
     void fetchTurn(Query.Changes query, RecipeHost.Completion completion);
 }

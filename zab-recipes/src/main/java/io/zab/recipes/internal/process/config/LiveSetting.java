@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Derives a setting from the key's replicated history, and decodes it again only when the key has changed. It registers
  * nothing unless it has a listener. Any thread.
  */
-public final class LiveSetting<T> implements Setting<T> {
+final class LiveSetting<T> implements Setting<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
     /** Shared by a node's settings, so that without a quorum only one of them waits for the deadline. */

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ephemeral keys that one node writes again in each new session. */
+/** The ephemeral keys that one process writes again in each new session. */
 final class Registrations implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -153,7 +153,7 @@ final class Registrations implements StateListener {
             }
         }
 
-        /** This registration may have replaced an earlier one of this node, which is still open. */
+        /** This registration may have replaced an earlier one of this process, which is still open. */
         private void restoreEarlier() {
             if (process.isClosed() || !isWritten()) {
                 return;

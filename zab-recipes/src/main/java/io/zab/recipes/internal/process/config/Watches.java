@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of one node. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
+ * The watches of one process. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
  * falls behind the log's trim point gets a reset.
  *
  * <p>A record visits only the cursors whose prefix it changes. An idle cursor reads its revision from {@link #checked}.

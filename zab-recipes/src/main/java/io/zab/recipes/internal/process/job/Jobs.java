@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The job runners of one node, and what they share. All methods run under the monitor. */
+/** The job runners of one process, and what they share. All methods run under the monitor. */
 public final class Jobs implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -197,7 +197,7 @@ public final class Jobs implements StateListener {
     }
 
     /**
-     * Runs the action once this node's runners of the job have joined, or at the deadline. So a call right after {@code
+     * Runs the action once this process's runners of the job have joined, or at the deadline. So a call right after {@code
      * run} finds the job. The actions for one job keep their order.
      */
     void afterJoins(String name, long untilNanos, Runnable action) {

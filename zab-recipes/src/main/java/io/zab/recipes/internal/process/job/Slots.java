@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits how many runners of one node are busy at once, so that thousands of jobs that are due together flood neither
+ * Limits how many runners of one process are busy at once, so that thousands of jobs that are due together flood neither
  * the log nor the machine with threads. The others wait in order.
  */
 final class Slots {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The wall-clock time by which jobs are due: the time that a majority of the voters has reached. So a minority of wrong
- * clocks has no effect, even if it includes the leader's and this node's own.
+ * clocks has no effect, even if it includes the leader's and this process's own.
  *
  * <p>A subclass measures that time, and this class carries the result forward on the monotonic clock. A report is older than
  * its arrival, so a delay can make the result late but not early. All methods run under the monitor.
@@ -30,7 +30,7 @@ public abstract class VoterClock {
     private static final long REPEAT_MIN_MILLIS = TimeUnit.SECONDS.toMillis(2);
     private static final long REPEAT_MAX_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-    /** An offset is a wall-clock time minus this node's monotonic time. The true one is at most {@code delay} more. */
+    /** An offset is a wall-clock time minus this process's monotonic time. The true one is at most {@code delay} more. */
     public record Sample(long offset, long delay) {}
 
     protected final RecipeProcess process;
@@ -62,7 +62,7 @@ public abstract class VoterClock {
         return known;
     }
 
-    /** Returns Unix milliseconds. It is this node's own clock if that is right, so that tasks see no early start. */
+    /** Returns Unix milliseconds. It is this process's own clock if that is right, so that tasks see no early start. */
     long now() {
         long measured = measured();
         long own = process.host().wallMillis();

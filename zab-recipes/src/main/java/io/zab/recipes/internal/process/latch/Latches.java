@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The latch handles of one node, and its callers that wait for a latch. Waiting is local and writes nothing. */
+/** The latch handles of one process, and its callers that wait for a latch. Waiting is local and writes nothing. */
 public final class Latches implements StateListener {
     private final RecipeProcess process;
     /** By latch name; no set is empty. */
@@ -115,7 +115,7 @@ public final class Latches implements StateListener {
         private RecipeHost.@Nullable Completion completion;
 
         private Scheduler.@Nullable Alarm alarm;
-        /** Until the read barrier is passed, this node may still see an open latch that has since been deleted. */
+        /** Until the read barrier is passed, this process may still see an open latch that has since been deleted. */
         private boolean upToDate;
 
         Waiter(Handle latch, long waitNanos) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** One node's side of forced releases: those that it has asked for, and those that end its own holds. */
+/** One process's side of forced releases: those that it has asked for, and those that end its own holds. */
 final class ForcedReleases implements StateListener {
 
     private final RecipeProcess process;

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners for election leaders on one node. A watch compares the state with what it last delivered, so it has no
+ * The listeners for election leaders on one process. A watch compares the state with what it last delivered, so it has no
  * queue, and a snapshot is like any other change.
  */
 final class LeaderWatches implements StateListener {

@@ -33,7 +33,7 @@ public final class ThreadOwnedLock implements Lock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The holds of one node's threads. An entry exists only while its thread owns the lock. */
+    /** The holds of one process's threads. An entry exists only while its thread owns the lock. */
     public static final class Owners {
         private final Map<Owner, Ownership> all = new ConcurrentHashMap<>();
     }

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The consumers of one node that have not finished stopping. All methods run under the monitor. */
+/** The consumers of one process that have not finished stopping. All methods run under the monitor. */
 public final class Consumers implements StateListener {
     private final RecipeProcess process;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();

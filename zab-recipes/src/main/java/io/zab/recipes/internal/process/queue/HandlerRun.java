@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One message in a consumer, from its delivery until the handler has finished or is abandoned. The client's monitor guards its state;
+ * One message in a consumer, from its delivery until the handler has finished or is abandoned. The monitor guards its state;
  * only the codec and the handler run without it.
  */
 final class HandlerRun<T> {

@@ -24,7 +24,7 @@ public final class PreparedOffer {
     record Key(String value, long retentionNanos, int maxKeys) {}
 
     /**
-     * What this node's copy of the state predicts for a list of offers.
+     * What this process's views predict for a list of offers.
      *
      * @param accepted how many would be accepted before the first refusal
      * @param consumed whether a consumer holds a message of the queue or waits for one

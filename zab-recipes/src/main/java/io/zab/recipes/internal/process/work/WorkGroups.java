@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The work group handles and the workers of one node. */
+/** The work group handles and the workers of one process. */
 public final class WorkGroups implements StateListener {
     private final RecipeProcess process;
     private final Map<Long, LocalWorker> workers = new LinkedHashMap<>();

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated barriers. An arrival keeps its generation until its client has seen it and withdraws the claim, so the
+ * The replicated barriers. An arrival keeps its generation until its process has seen it and withdraws the claim, so the
  * result survives snapshot catch-up.
  */
 public final class BarrierState extends RecipeState<BarrierCommand> {

@@ -14,7 +14,6 @@ import io.zab.recipes.internal.format.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.format.config.ConfigView.Revision;
 import io.zab.recipes.internal.format.config.KeyHistory;
 import io.zab.recipes.internal.format.config.Version;
-import io.zab.recipes.internal.node.LockKeySweeper;
 import io.zab.recipes.internal.state.Inventory;
 import io.zab.recipes.internal.state.NamespaceUsage;
 import io.zab.recipes.internal.state.RecipeState;
@@ -293,7 +292,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
                         row -> moveOwnership(row.key(), 0, row.value().current().session()));
     }
 
-    /** Deleting the key of a held lock would admit a second owner, so a purge leaves it to the {@link LockKeySweeper}. */
+    /** Deleting the key of a held lock would admit a second owner, so a purge leaves it to the {@code LockKeySweeper}. */
     @Override
     protected Inventory inventory() {
         return new Inventory(

@@ -6,7 +6,6 @@ import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.command.AttemptCommand;
 import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
-import io.zab.recipes.internal.process.queue.QueueRequests;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -15,7 +14,7 @@ import java.util.List;
 /**
  * The takes whose maxAttempts bounds how often the application sees a message. A part of mount version 4.
  *
- * <p>The client records that it begins such a delivery before it hands the message over. So every delivery that the
+ * <p>The process records that it begins such a delivery before it hands the message over. So every delivery that the
  * application saw counts as an attempt, and a lease that ends before that record does not.
  */
 public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
@@ -46,7 +45,7 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
         return result;
     }
 
-    /** Decides for a client what {@link QueueRequests} decides on a node, which knows the queue's bounds. */
+    /** Decides for a client what {@code QueueRequests} decides on a node, which knows the queue's bounds. */
     private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
         QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
         boolean limited = bounds.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();

@@ -451,7 +451,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         } else if (sessionEnded) {
             crashAttempt(taker.message());
         } else {
-            // A client withdraws only a take whose message its consumer never saw.
+            // A process withdraws only a take whose message its consumer never saw.
             requeue(taker.message(), messages.require(taker.message()).attempts() - 1, 0);
         }
     }
