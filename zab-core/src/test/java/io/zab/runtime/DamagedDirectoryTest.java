@@ -68,6 +68,16 @@ class DamagedDirectoryTest {
         }
     }
 
+    /** Corrupts all of them, because a node that closes during a snapshot may not start from the newest. */
+    private void corruptSnapshots(int id) throws IOException {
+        try (Stream<Path> files = Files.list(directory(id).resolve("snapshots"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".snap")).toList()) {
+                flipBits(id, "snapshots/" + file.getFileName(), 200);
+            }
+        }
+    }
+
     /** The oldest or newest file in a folder. */
     private String fileOf(int id, String folder, boolean newest) throws IOException {
         try (Stream<Path> files = Files.list(directory(id).resolve(folder))) {
@@ -106,7 +116,7 @@ class DamagedDirectoryTest {
                 switch (kind) {
                     case "log" -> flipBits(id, fileOf(id, "log", false), 100);
                     case "meta" -> flipBits(id, "meta", 20, 276, 4116, 4372);
-                    case "snapshots" -> flipBits(id, fileOf(id, "snapshots", true), 200);
+                    case "snapshots" -> corruptSnapshots(id);
                     default -> flipBits(id, "identity", 40);
                 }
                 start(cluster, id);
