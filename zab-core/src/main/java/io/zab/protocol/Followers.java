@@ -216,6 +216,18 @@ final class Followers {
                 : slow;
     }
 
+    /** Whether every voting member with a session is fit and has no backlog of records. */
+    boolean allVotersKeepUp() {
+        for (FollowerProgress session : byPeer.values()) {
+            if (session != own
+                    && isVoter(session)
+                    && (unfitReason(session) != null || session.sender == null || session.sender.isBehind())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     @Nullable
     String slowDiskReason(PeerId peer, long diskWaitNanos) {
         return diskWaitNanos > context.settings.timings().diskStall().toNanos() / 2

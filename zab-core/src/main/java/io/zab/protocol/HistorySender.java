@@ -38,7 +38,7 @@ final class HistorySender {
 
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
 
-    private record Sent(Zxid end, int bytes, int weight) {}
+    private record Sent(Zxid end, int bytes, int weight, long atNanos) {}
 
     private final PeerContext context;
     private final PeerId to;
@@ -90,6 +90,14 @@ final class HistorySender {
     private long windowBytes() {
         PeerSettings.Limits limits = context.settings.limits();
         return observer ? limits.observerWindowBytes() : limits.followerWindowBytes();
+    }
+
+    /** Whether committed records are still unsent, or an acknowledgement has been due for a link timeout. */
+    boolean isBehind() {
+        long overdue = context.settings.timings().linkTimeout().toNanos();
+        return cursor.isBefore(context.history.committed())
+                || !inFlight.isEmpty()
+                        && context.protocolNanos - inFlight.getFirst().atNanos() > overdue;
     }
 
     boolean isSendingSnapshot() {
@@ -213,7 +221,7 @@ final class HistorySender {
     private void send(Batch batch) {
         cursor = batch.last();
         int weight = context.settings.limits().weigh(batch);
-        inFlight.addLast(new Sent(cursor, batch.lengthBytes(), weight));
+        inFlight.addLast(new Sent(cursor, batch.lengthBytes(), weight, context.protocolNanos));
         inFlightBytes += weight;
         commitSent = context.history.committed();
         creditSent = creditNow.getAsLong();

@@ -89,11 +89,60 @@ class EarlyCommitTest {
     }
 
     @Test
-    void leaderAllowsASilentFollowerNoEarlyCommit() {
+    void leaderAllowsNoEarlyCommitWhileAVoterIsSilent() {
         lead(3, 1, 2);
         peer.pass(600, 1);
 
-        assertThat(propose().durable().sent(Message.Ack.class)).containsExactly(new Message.Ack(1, EPOCH, FIRST));
+        assertThat(propose().durable().sent(Message.Ack.class)).isEmpty();
+    }
+
+    @Test
+    void readNeedsNoStalledDiskAfterTheOtherFollowerHasDied() {
+        lead(3, 1, 2);
+        peer.receive(1, new Message.HeartbeatAck(1, EPOCH, 0, 2_000_000_000));
+        propose()
+                .durable()
+                .linkDown(2)
+                .receive(1, new Message.ReadIndex(1, EPOCH, 1))
+                .round(0);
+
+        answerHeartbeat(1);
+
+        assertThat(readPoints()).containsExactly(START);
+    }
+
+    @Test
+    void leaderAllowsNoEarlyCommitUntilAnOverdueVoterHasAcknowledged() {
+        lead(3, 1, 2);
+        propose()
+                .durable()
+                .receive(1, new Message.Ack(1, EPOCH, FIRST))
+                .pass(600, 1, 2)
+                .sent
+                .clear();
+        assertThat(propose().durable().sent(Message.Ack.class)).isEmpty();
+
+        peer.receive(2, new Message.Ack(2, EPOCH, FIRST));
+
+        assertThat(propose().durable().sent(Message.Ack.class)).hasSize(2);
+    }
+
+    @Test
+    void leaderAllowsNoEarlyCommitWhileAVoterHasNotBeenSentAllCommittedRecords() {
+        PeerSettings.Limits windowOfOneBatch =
+                new PeerSettings.Limits(1000, 9000, 1, 9000, 9000, 9000, 9000, 100, 10, 1000);
+        peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), windowOfOneBatch).withEmptyReads();
+        peer.established(range("1:5"), 1, 2);
+        for (int counter = 1; counter <= 2; counter++) {
+            propose()
+                    .durable()
+                    .receive(1, new Message.Ack(1, EPOCH, Zxid.of(EPOCH, counter)))
+                    .round(0);
+        }
+        peer.sent.clear();
+
+        assertThat(propose().durable().sent(Message.Ack.class)).isEmpty();
+        assertThat(peer.peer.status().durable()).isEqualTo(Zxid.of(EPOCH, 3));
     }
 
     private void joinAsLearner() {
