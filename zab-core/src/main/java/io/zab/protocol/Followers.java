@@ -81,6 +81,16 @@ final class Followers {
         return byPeer.keySet();
     }
 
+    /** The most data that each voter may have in flight, given the voters and observers that exist. */
+    long voterWindowBytes() {
+        int observers = 0;
+        for (FollowerProgress session : byPeer.values()) {
+            observers += session != own && isObserver(session) ? 1 : 0;
+        }
+        int voters = context.membership().ids().size() - (isObserver(own) ? 0 : 1);
+        return context.settings.limits().voterWindowBytes(voters, observers);
+    }
+
     // ---- opening and closing
 
     FollowerProgress open(Links.Link link, Message.FollowerInfo info) {

@@ -49,6 +49,8 @@ final class HistorySender {
     /** Whether the receiver is an observer, which gets a smaller window and keeps less of the log from compaction. */
     private boolean observer;
 
+    private long voterWindowBytes;
+
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
     /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
@@ -81,15 +83,19 @@ final class HistorySender {
         this.creditNow = creditNow;
         firstEnd = context.history.last();
         firstBytes = context.history.appendedBytes();
+        voterWindowBytes = context.settings.limits().followerWindowBytes();
     }
 
     void setObserver(boolean observer) {
         this.observer = observer;
     }
 
+    void setVoterWindow(long bytes) {
+        voterWindowBytes = bytes;
+    }
+
     private long windowBytes() {
-        PeerSettings.Limits limits = context.settings.limits();
-        return observer ? limits.observerWindowBytes() : limits.followerWindowBytes();
+        return observer ? context.settings.limits().observerWindowBytes() : voterWindowBytes;
     }
 
     /** Whether committed records are still unsent, or an acknowledgement has been due for a link timeout. */

@@ -47,7 +47,7 @@ final class LeaderBatcher {
                 || context.feed.isBehind()) {
             return null;
         }
-        if (uncommittedBytes > limits.followerWindowBytes() / CATCH_UP_DIVISOR && hasLaggingVoter()) {
+        if (uncommittedBytes > followers.voterWindowBytes() / CATCH_UP_DIVISOR && hasLaggingVoter()) {
             context.effects.mark(Mark.PAUSED_FOR_LAGGING_VOTER);
             return null;
         }

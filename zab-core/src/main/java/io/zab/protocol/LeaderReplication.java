@@ -133,10 +133,11 @@ final class LeaderReplication {
             startSender(admitted, epoch);
         }
         boolean anyFailed = false;
+        long voterWindow = followers.voterWindowBytes();
         for (FollowerProgress session : followers.all()) {
             if (session != followers.own()) {
                 boolean observer = followers.isObserver(session);
-                replicate(session, observer, established);
+                replicate(session, observer, voterWindow, established);
                 boolean beat = extra && !observer;
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
                     sendHeartbeat(session, epoch);
@@ -182,10 +183,11 @@ final class LeaderReplication {
                         context.diskWaitNanos()));
     }
 
-    private static void replicate(FollowerProgress session, boolean observer, boolean established) {
+    private static void replicate(FollowerProgress session, boolean observer, long voterWindow, boolean established) {
         HistorySender sender = session.sender;
         if (sender != null) {
             sender.setObserver(observer);
+            sender.setVoterWindow(voterWindow);
             sender.pump();
             if (established) {
                 sender.sendCommit();

@@ -112,7 +112,8 @@ public record PeerSettings(
      *
      * @param batchBytesMax the most bytes in a batch; a larger record gets a batch of its own
      * @param historyCacheBytes the size of the in-memory cache of recent batches
-     * @param followerWindowBytes the most data sent to one follower and not yet acknowledged
+     * @param followerWindowBytes the most data sent to one follower and not yet acknowledged, if the leader has all the
+     *     followers that it has memory for
      * @param applyWindowBytes the most data dispatched to the application and not yet applied
      * @param undurableTailBytes a leader stops proposing when this much is not yet durable on its own disk
      * @param uncommittedBytes a leader stops proposing when this much is not yet committed
@@ -142,6 +143,7 @@ public record PeerSettings(
             long catchUpLogBytes,
             int followersMax) {
         private static final long COUNTERS_LEFT = 1 << 20;
+        private static final long FULL_WINDOW_BYTES = 8 << 20;
         private static final int CATCH_UP_WINDOWS = 32;
         private static final int OBSERVER_DIVISOR = 8;
         private static final int PACKED_BYTES_MAX = 256 << 10;
@@ -195,6 +197,19 @@ public record PeerSettings(
             return batch.lengthBytes() + batchOverheadBytes;
         }
 
+        /**
+         * Returns the window of each of a leader's other voters. They share the memory that it keeps for further voters,
+         * which is at least two batches for each, unless observers use it. Every follower has memory for a full window.
+         */
+        long voterWindowBytes(int voters, int observers) {
+            long unused = Math.min(followersMax - observers, VOTERS_MAX - 1) - voters;
+            if (followersMax == Integer.MAX_VALUE || voters == 0 || unused <= 0) {
+                return followerWindowBytes;
+            }
+            long widened = followerWindowBytes + unused * 2 * batchBytesMax / voters;
+            return Math.max(followerWindowBytes, Math.min(widened, FULL_WINDOW_BYTES));
+        }
+
         /** Returns the most data sent to one observer and not yet acknowledged. */
         public long observerWindowBytes() {
             return Math.max(1, followerWindowBytes / OBSERVER_DIVISOR);
@@ -210,7 +225,7 @@ public record PeerSettings(
             return new Limits(
                     1 << 20,
                     32 << 20,
-                    8 << 20,
+                    FULL_WINDOW_BYTES,
                     16 << 20,
                     16 << 20,
                     32 << 20,

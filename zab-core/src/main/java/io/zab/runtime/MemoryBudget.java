@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * follower window and the forward credit, so every node reserves heap for both at full size.
  *
  * <p>A node whose cluster can grow sizes its limits for the most voters and for a part of its budget. The limits then
- * never have to change. As a leader, it admits observers while their worst case fits into the rest.
+ * never have to change. As a leader, it admits observers while their worst case fits into the rest, and lends the memory
+ * of absent voters to the windows of the others.
  */
 public final class MemoryBudget {
     /** The limits for a node's outstanding requests. */

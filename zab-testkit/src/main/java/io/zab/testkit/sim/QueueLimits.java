@@ -72,6 +72,8 @@ final class QueueLimits {
     }
 
     private long sent() {
-        return limits.followerWindowBytes() + 2 * batch + chunks;
+        // A leader with bounded memory lends a follower two batches for each voter that does not exist.
+        long lent = limits.followersMax() == Integer.MAX_VALUE ? 0 : 2 * batch * (PeerSettings.VOTERS_MAX - 2);
+        return limits.followerWindowBytes() + lent + 2 * batch + chunks;
     }
 }

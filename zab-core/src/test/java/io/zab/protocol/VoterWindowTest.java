@@ -1,0 +1,47 @@
+package io.zab.protocol;
+
+import static io.zab.protocol.OnePeer.formed;
+import static io.zab.protocol.OnePeer.promise;
+import static io.zab.protocol.OnePeer.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.message.Message;
+import io.zab.message.RecordKind;
+import io.zab.message.RequestBlock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A leader divides the memory of voters that do not exist among the windows of the others. */
+class VoterWindowTest {
+    private static final int WIDE = 1 << 20;
+
+    /** The window holds two batches, and each unused place of a follower holds two more. */
+    @ParameterizedTest
+    @CsvSource({"2, 2", "4, 4", "8, 8", "50, 8"})
+    void leaderSendsMoreToEachOfTwoFollowersIfItHasMemoryForMore(int followersMax, int batches) {
+        PeerSettings.Limits limits =
+                new PeerSettings.Limits(1000, WIDE, 2000, WIDE, WIDE, WIDE, WIDE, 100, 10, 1000, 0, WIDE, followersMax);
+        OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), limits).withEmptyReads();
+        leader.established(range("1:5"), 1, 2);
+        leader.sent.clear();
+
+        for (int sequence = 1; sequence <= 20; sequence++) {
+            RequestBlock.Builder block = new RequestBlock.Builder(64);
+            block.add(RecordKind.TRANSACTION, 0, 1, 9, sequence, OnePeer.bytes("x".repeat(1000)));
+            leader.receive(1, new Message.Forward(1, 2, block.build()));
+        }
+
+        assertThat(leader.round(1).sentTo(2, Message.Records.class))
+                .filteredOn(records -> records.batch() != null)
+                .hasSize(batches);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, 6400", "2, 28, 2304", "2, 30, 256", "4, 0, 2304", "8, 0, 256", "1, 0, 8192"})
+    void windowLeavesObserversTheirMemoryAndNeverExceedsWhatFollowersReserve(int voters, int observers, long kib) {
+        PeerSettings.Limits limits =
+                new PeerSettings.Limits(1 << 20, WIDE, 256 << 10, WIDE, WIDE, WIDE, WIDE, 100, 10, 1000, 0, WIDE, 32);
+
+        assertThat(limits.voterWindowBytes(voters, observers)).isEqualTo(kib << 10);
+    }
+}
