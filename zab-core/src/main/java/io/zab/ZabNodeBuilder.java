@@ -382,7 +382,8 @@ public final class ZabNodeBuilder {
      * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
      *
      * <p>Once writers have exceeded the limit, a node that uses sessions delays a part of its proposals, so that lease
-     * renewals stay on time. Its locks and jobs wait behind them, unless {@link #rejectEarly} is set.
+     * renewals stay on time. Its locks and jobs wait behind them. If writers keep exceeding the limit for a follower
+     * timeout, the node therefore rejects proposals below it too, until its queue has drained.
      *
      * @param requests the maximum number of proposals and linearizable reads together, from 1 to 1,048,576
      * @param bytes the maximum total size of their payloads; at least {@link #payloadBytesMax}
@@ -414,8 +415,8 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Makes a saturated node reject requests below {@link #outstandingMax} instead of delaying them. The default is
-     * false. Set it if your writers retry each {@link OverloadedException}, and locks and jobs must stay on time.
+     * Makes a node reject requests below {@link #outstandingMax} from its first overflow. The default is false: the node
+     * then rejects only proposals, and only while a backlog has stood for a follower timeout.
      *
      * <p>Once writers have exceeded the limit, a node that has used sessions, locks or jobs within ten follower timeouts
      * then lowers it, so that its queue adds only an eighth of that timeout to the latency. It still admits 1,024 requests

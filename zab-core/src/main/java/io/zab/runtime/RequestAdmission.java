@@ -28,6 +28,8 @@ final class RequestAdmission {
     /** The control permits that the priority lane leaves free, for releases and for the upkeep of sessions. */
     private static final int CONTROL_PERMITS_KEPT = MountHost.CONTROL_PERMITS * 5 / 8;
 
+    private static final String LOWER_LIMIT = ", but less while writers keep the node saturated";
+
     private final Mailbox<Input> mailbox;
     private final Permits permits;
     private final LoadShedder shedder;
@@ -151,6 +153,13 @@ final class RequestAdmission {
 
     /** Returns null once a permit is taken, or the exception to fail with. */
     private @Nullable ZabException takePermit(PendingOperation<?> operation, String prefix) {
+        if (!waitForRoom && !rejectEarly && operation instanceof PendingProposal && operation.lane() != Lane.BUFFERED) {
+            if (permits.tryTakeWrite(operation.size())) {
+                return null;
+            }
+            RuntimeMark.REJECTED_AS_OVERLOADED.hit();
+            return exceptions.overloaded(prefix, false, permits.hasStandingBacklog() ? LOWER_LIMIT : "");
+        }
         // The apply thread and callbacks release the permits, so they must not wait for one.
         if (!waitForRoom
                 || operation.lane() == Lane.DIRECT
@@ -159,7 +168,7 @@ final class RequestAdmission {
                 || threads.isApplicationThread()) {
             if (rejectEarly && permits.isWithheld(operation.isLocal())) {
                 RuntimeMark.REJECTED_AS_OVERLOADED.hit();
-                return exceptions.overloaded(prefix, false, ", but less while writers keep the node saturated");
+                return exceptions.overloaded(prefix, false, LOWER_LIMIT);
             }
             if (!rejectEarly && operation.lane() != Lane.BUFFERED && !operation.isLocal()) {
                 permits.onBypass();

@@ -47,7 +47,7 @@ import org.springframework.util.unit.DataSize;
  *     every voter sets a higher one.
  * @param memoryBudget Most heap that the node uses for requests and log records. The default is half of the heap.
  * @param waitForRoom Whether a request over zab.outstanding-max blocks instead of failing.
- * @param rejectEarly Whether a saturated node rejects requests below zab.outstanding-max instead of delaying them.
+ * @param rejectEarly Whether a node rejects requests below zab.outstanding-max from its first overflow, not after a second.
  * @param segmentSize Size at which the node starts a new log file. The default is 64MB.
  * @param diskReserve Free disk space below which the node rejects proposals. The default is 64MB.
  * @param queues Bounds of queues by name, for ZabTemplate and listeners: max-messages, max-bytes and max-keys.

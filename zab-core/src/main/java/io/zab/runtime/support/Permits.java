@@ -29,6 +29,7 @@ public final class Permits {
     private final AtomicLong bytes = new AtomicLong();
 
     private final Throttle throttle;
+    private final StandingBacklog backlog;
     private final LongSupplier clock;
     private final long withholdNanosMax;
     /** It is not fair, so that the apply thread need not queue behind all woken writers to release permits. */
@@ -45,6 +46,7 @@ public final class Permits {
 
     public Permits(int requestsMax, long bytesMax, Duration followerTimeout, LongSupplier clock) {
         this.throttle = new Throttle(followerTimeout, clock);
+        this.backlog = new StandingBacklog(followerTimeout, clock);
         this.withholdNanosMax = followerTimeout.toNanos();
         this.clock = clock;
         this.bypassedUntil = clock.getAsLong();
@@ -62,6 +64,25 @@ public final class Permits {
     /** Takes a permit for a caller that can wait, unless the throttle withholds it. */
     public boolean tryTake(int size, boolean local) {
         return !isWithheld(local) && tryTakeUnthrottled(size, local);
+    }
+
+    /** Takes a permit for a write whose caller cannot wait. The throttle withholds it only while a backlog stands. */
+    public boolean tryTakeWrite(int size) {
+        backlog.onWrite(ordinary(), ordinaryBytes());
+        boolean stands = backlog.stands();
+        if (!stands) {
+            onBypass();
+        }
+        boolean taken = stands ? tryTake(size, false) : tryTakeUnthrottled(size, false);
+        if (!taken) {
+            backlog.onRefused();
+        }
+        return taken;
+    }
+
+    /** Returns whether {@link #tryTakeWrite} applies the lower limit. */
+    public boolean hasStandingBacklog() {
+        return backlog.stands() && isThrottled();
     }
 
     /** Like {@link #tryTake}, up to the full limit. {@link #endPriority} must precede the permit's release. */

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds how many requests a saturated node can run, so that they add only a fraction of the follower timeout to the
- * latency. A full queue would delay lease renewals, possibly by seconds. By default, a refused request does not fail: its
- * caller waits for a permit, or else the node delays it.
+ * latency. A full queue would delay lease renewals, possibly by seconds. The caller of a refused request waits
+ * for a permit, or else the node delays the request. A write fails only while a {@link StandingBacklog} lasts.
  *
  * <p>It acts only once the full limit has refused a request, so a burst within that limit is admitted whole. It leaves
  * a node without urgent operations alone. A refusal starts a sample, which lasts until the requests that were
@@ -21,8 +21,9 @@ public final class Throttle {
 
     static final long BYTES_MIN = 4 << 20;
 
+    static final int QUIET_TIMEOUTS = 2;
+
     private static final int DELAYS_PER_TIMEOUT = 8;
-    private static final int QUIET_TIMEOUTS = 2;
     private static final int URGENT_TIMEOUTS = 10;
     /** A sample that starts just before a batch completes is too short. This bounds its effect. */
     private static final int GROWTH_MAX = 2;

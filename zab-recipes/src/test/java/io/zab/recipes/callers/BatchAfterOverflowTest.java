@@ -9,7 +9,10 @@ import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +23,44 @@ class BatchAfterOverflowTest {
     /** The throttle outlasts a stall of the machine. */
     private static final Timeouts SLOW =
             new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(5), Duration.ofSeconds(4));
+
+    @Test
+    @Tag("long")
+    void nodeRefusesWritesBelowItsLimitWhileABacklogStandsButNoReads() throws Exception {
+        try (TestCluster<Coordination> cluster = Callers.cluster(
+                1,
+                Callers.LONG_LEASE,
+                builder -> builder.outstandingMax(8_000, 2 * MIB).timeouts(SLOW))) {
+            Coordination zab = cluster.get(1);
+            assertThat(zab.lock("opens the session").acquireBlocking().isValid())
+                    .isTrue();
+            CompletableFuture<Void> submitted = new CompletableFuture<>();
+            var unused = cluster.node(1).readLocal(submitted::join);
+            CompletableFuture<?> read;
+            try {
+                IntStream.range(0, 2_000).forEach(i -> {
+                    var unusedSum = zab.counter("c").addAndGet(1);
+                });
+                cluster.await(
+                        "a refusal for the standing backlog",
+                        () -> zab.config()
+                                .put("k", new byte[200_000])
+                                .handle((revision, failure) -> String.valueOf(failure))
+                                .completeOnTimeout("accepted", 100, TimeUnit.MILLISECONDS)
+                                .join()
+                                .contains("keep the node saturated"));
+
+                assertThat(zab.counter("c").addAndGet(1))
+                        .failsWithin(Callers.LONG)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(OverloadedException.class);
+                read = cluster.node(1).readBarrier(Callers.LONG);
+            } finally {
+                submitted.complete(null);
+            }
+            assertThat(read).succeedsWithin(Callers.LONG);
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -66,7 +66,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
 
     /** Writes a record that the recipes ignore, like one of the application. Returns false if the node refuses it. */
     boolean tryWrite(int bytes) {
-        if (!permits.tryTakeUnthrottled(bytes, false)) {
+        if (!permits.tryTakeWrite(bytes)) {
             return false;
         }
         byte[] record = new byte[bytes];
