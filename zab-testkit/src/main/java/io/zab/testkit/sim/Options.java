@@ -5,6 +5,7 @@ import io.zab.protocol.PeerSettings;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,7 +141,7 @@ public final class Options {
      * timeouts and these limits, and take no snapshots.
      */
     public static Options forLoad(long seed, int payloadBytesMax, PeerSettings.Limits limits) {
-        Setup setup = new Setup(payloadBytesMax, Integer.MAX_VALUE, Set.of(), true, true);
+        Setup setup = new Setup(payloadBytesMax, Integer.MAX_VALUE, new TreeSet<>(), true, true);
         return new Options(seed, 3, 1, Reduction.NONE.load(0, 0), setup, false, limits);
     }
 
