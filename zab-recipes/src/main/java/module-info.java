@@ -34,6 +34,7 @@ module io.zab.recipes {
             io.zab.spring;
     exports io.zab.recipes.internal.remote to
             io.zab.embedded,
+            io.zab.micrometer,
             io.zab.spring;
 
     // Codec.records reads these packages' commands and rows by reflection.

@@ -225,6 +225,15 @@ public final class Zab implements Recipes, AutoCloseable {
     }
 
     /**
+     * Returns the readiness check for a service that can answer requests without zab. A client passes it once it has
+     * connected, unless it has stopped or the servers refuse its namespace, a job or a consumer. Unlike {@link
+     * NodeHealth#ready}, it keeps passing during an outage of the servers. On a node the two are the same.
+     */
+    public NodeHealth.Check startupCheck() {
+        return backend.startupCheck();
+    }
+
+    /**
      * Returns the node, for its status and administration.
      *
      * @throws IllegalStateException in a client

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Codec;
 import io.zab.StartException;
 import io.zab.recipes.Hold;
+import io.zab.recipes.job.Schedule;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -113,6 +115,27 @@ class ClientTest {
             }
             assertThat(zab.health().ready().reason()).doesNotContain("uses the server");
             server.openPort();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"job", "consumer"})
+    void clientIsNotReadyWhileItsBackgroundWorkIsRefused(String kind) throws Exception {
+        settings.remove("zab.namespace");
+        try (Zab zab = Zab.start(settings)) {
+            assertThat(zab.startupCheck().ok()).isTrue();
+            AutoCloseable work = kind.equals("job")
+                    ? zab.job("import", Schedule.every(Duration.ofDays(1))).run(run -> {})
+                    : zab.queue("orders", Codec.strings()).consume(1, message -> {});
+            while (zab.startupCheck().ok()) {
+                assertThat(Thread.interrupted()).isFalse();
+                LockSupport.parkNanos(10_000_000);
+            }
+            assertThat(zab.startupCheck().reason()).contains(kind, "Set zab.namespace");
+            assertThat(zab.health().ready().ok()).isFalse();
+
+            work.close();
+            assertThat(zab.startupCheck().ok()).isTrue();
         }
     }
 

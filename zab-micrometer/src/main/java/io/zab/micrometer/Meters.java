@@ -100,10 +100,10 @@ final class Meters {
     }
 
     /** Registers a counter that reads its total from {@code source}. The caller must keep that reachable. */
-    <T> void total(String name, String description, T source, ToDoubleFunction<T> total) {
+    <T> void total(String name, String description, T source, ToDoubleFunction<T> total, String... tags) {
         keep(FunctionCounter.builder(name, source, total)
                 .description(description)
-                .tags(common)
+                .tags(common.and(tags))
                 .register(registry));
     }
 

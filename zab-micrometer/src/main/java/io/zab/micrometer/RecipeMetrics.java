@@ -146,6 +146,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                 "zab.recipes.quota.usage",
                 "Highest share of its quota that a namespace uses",
                 () -> Budgets.fullestQuota(recipes));
+        SessionMeters.bind(meters, recipes);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
         bindDepths(meters, OTHER, OTHER);

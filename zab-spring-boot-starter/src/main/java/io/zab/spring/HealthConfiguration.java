@@ -43,6 +43,13 @@ final class HealthConfiguration {
             return () -> convert(report.get());
         }
 
+        @Bean
+        @ConditionalOnMissingBean(name = "zabStartupHealthIndicator")
+        HealthIndicator zabStartupHealthIndicator(ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::startup);
+            return () -> convert(report.get());
+        }
+
         private static Health convert(HealthReport report) {
             return Health.status(report.status()).withDetails(report.details()).build();
         }
@@ -65,6 +72,14 @@ final class HealthConfiguration {
         org.springframework.boot.health.contributor.HealthIndicator zabLivenessHealthIndicator(
                 ObjectProvider<Backend> backend) {
             Supplier<HealthReport> report = reporter(backend, HealthReport::liveness);
+            return () -> convert(report.get());
+        }
+
+        @Bean
+        @ConditionalOnMissingBean(name = "zabStartupHealthIndicator")
+        org.springframework.boot.health.contributor.HealthIndicator zabStartupHealthIndicator(
+                ObjectProvider<Backend> backend) {
+            Supplier<HealthReport> report = reporter(backend, HealthReport::startup);
             return () -> convert(report.get());
         }
 

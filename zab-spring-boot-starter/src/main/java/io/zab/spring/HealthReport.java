@@ -73,6 +73,15 @@ record HealthReport(String status, Map<String, Object> details) {
         return new HealthReport(status(health), details);
     }
 
+    /** Returns a node's readiness. A client stays UP during an outage of its servers. */
+    static HealthReport startup(Backend backend) {
+        if (backend instanceof ManagedNode) {
+            return readiness(backend);
+        }
+        NodeHealth.Check check = backend.startupCheck();
+        return new HealthReport(check.ok() ? "UP" : "OUT_OF_SERVICE", Map.of("reason", check.reason()));
+    }
+
     private static String status(NodeHealth health) {
         return health.ready().ok() ? "UP" : health.live().ok() ? "OUT_OF_SERVICE" : "DOWN";
     }

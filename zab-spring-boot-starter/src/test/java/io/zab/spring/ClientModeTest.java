@@ -102,6 +102,14 @@ class ClientModeTest {
                                 .gauge();
                         Contexts.await("the gauge shows the hold", () -> held.value() == 1);
                         assertThat(registry.find("zab.consumer.active").gauge()).isNotNull();
+                        Gauge connected = registry.get("zab.link.connected").gauge();
+                        Contexts.await("the gauge shows the link", () -> connected.value() == 1);
+                        assertThat(registry.get("zab.link.standby").gauge().value())
+                                .isZero();
+                        assertThat(registry.get("zab.link.connects")
+                                        .functionCounter()
+                                        .count())
+                                .isPositive();
                         lock.unlock();
 
                         HealthIndicator readiness = context.getBean("zabHealthIndicator", HealthIndicator.class);

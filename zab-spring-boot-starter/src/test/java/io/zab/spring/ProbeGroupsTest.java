@@ -7,6 +7,7 @@ import io.zab.embedded.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,13 +27,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Runs Actuator with the probe groups of the Spring Boot page. */
+/** Runs Actuator with the probe groups of the page on clients. */
 @Tag("integration")
 class ProbeGroupsTest {
     private static final String[] PROBES = {
         "management.endpoint.health.probes.enabled=true",
         "management.endpoint.health.group.liveness.include=livenessState,zabLiveness",
-        "management.endpoint.health.group.readiness.include=readinessState,zab"
+        "management.endpoint.health.group.readiness.include=readinessState,zabStartup"
     };
 
     @Test
@@ -72,6 +73,28 @@ class ProbeGroupsTest {
                                         .contains("no such client token"));
                         assertThat(probe(context, "liveness")).isEqualTo(Status.UP);
                         assertThat(probe(context, "readiness")).isEqualTo(Status.OUT_OF_SERVICE);
+                    });
+        }
+    }
+
+    @Test
+    void clientPassesItsProbesDuringAnOutageOfItsServers() {
+        try (TestServer server = TestServer.start()) {
+            Properties client = server.clientProperties("billing");
+            withProbes(Contexts.unconfigured())
+                    .withPropertyValues(client.stringPropertyNames().stream()
+                            .map(key -> key + "=" + client.getProperty(key))
+                            .toArray(String[]::new))
+                    .withPropertyValues("zab.recipes.lease=2s")
+                    .run(context -> {
+                        server.closePort();
+                        Contexts.await(
+                                "the client notices the outage",
+                                () -> !ActuatorTest.health(context, "zab")
+                                        .getStatus()
+                                        .equals(Status.UP));
+                        assertThat(probe(context, "liveness")).isEqualTo(Status.UP);
+                        assertThat(probe(context, "readiness")).isEqualTo(Status.UP);
                     });
         }
     }

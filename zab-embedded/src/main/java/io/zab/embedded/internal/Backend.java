@@ -10,6 +10,11 @@ public interface Backend extends AutoCloseable {
 
     NodeHealth health();
 
+    /** See {@link io.zab.embedded.Zab#startupCheck}. */
+    default NodeHealth.Check startupCheck() {
+        return health().ready();
+    }
+
     /** Returns why requests cannot be served now, or null. */
     @Nullable
     String outage();

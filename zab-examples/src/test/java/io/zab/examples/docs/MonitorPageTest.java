@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeHealth;
 import io.zab.ZabNode;
+import io.zab.embedded.Zab;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.micrometer.BackupMetrics;
 import io.zab.micrometer.RecipeMetrics;
@@ -23,6 +25,7 @@ import io.zab.server.kv.KvLimit;
 import io.zab.server.kv.KvStore;
 import io.zab.server.node.ClientService;
 import io.zab.testkit.cluster.TestCluster;
+import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
@@ -33,11 +36,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,6 +62,7 @@ class MonitorPageTest {
     private static final PrometheusMeterRegistry REGISTRY = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private static TestCluster<Coordination> cluster;
     private static NettyTransport transport;
+    private static List<Meter> clientMeters;
     private static String page;
     private static String alerts;
 
@@ -90,6 +96,14 @@ class MonitorPageTest {
             ClientService.bind(REGISTRY, port, api, cluster.node(1).status());
             api.meters(cluster.node(1).status()).bindTo(REGISTRY);
         }
+        Properties settings = new Properties();
+        settings.putAll(
+                Map.of("zab.servers", "127.0.0.1:" + FreePorts.ports(1).get(0), "zab.token", "0123456789abcdef"));
+        try (Zab client = Zab.start(settings)) {
+            SimpleMeterRegistry own = new SimpleMeterRegistry();
+            new RecipeMetrics(client.coordination(), List.of(), "default").bindTo(own);
+            clientMeters = own.getMeters();
+        }
     }
 
     private static void bind(ZabNode node, Coordination zab, MeterRegistry registry) {
@@ -114,7 +128,8 @@ class MonitorPageTest {
             documented.put(row.group(1), words);
         }
         Map<String, Set<String>> registered = new TreeMap<>();
-        for (Meter meter : REGISTRY.getMeters()) {
+        for (Meter meter : Stream.concat(REGISTRY.getMeters().stream(), clientMeters.stream())
+                .toList()) {
             Set<String> words = registered.computeIfAbsent(meter.getId().getName(), name -> new TreeSet<>());
             words.add(meter.getId().getType().name().toLowerCase(Locale.ROOT));
             for (Tag tag : meter.getId().getTags()) {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +23,14 @@ final class Servers {
     static final List<Integer> IDS = List.of(1, 2, 3);
 
     private final List<Integer> ports = FreePorts.ports(9);
-    private final List<Installation.Run> runs = new ArrayList<>();
+    private final Map<Integer, Installation.Run> runs = new HashMap<>();
+    private final Map<Integer, Map<String, String>> variables = new HashMap<>();
+    private final Installation zab;
     private final NodeClient client = new NodeClient();
     private final Path token;
 
     Servers(Installation zab, Path directory) throws IOException {
+        this.zab = zab;
         String secret = "0123456789abcdef".repeat(4);
         token = Files.writeString(directory.resolve("token"), secret);
         Files.writeString(directory.resolve("tokens"), secret + " client ns=shop\n");
@@ -46,16 +48,33 @@ final class Servers {
             settings.put("ZAB_CLIENT_ADDRESS", address(5 + id));
             settings.put("ZAB_CLIENT_PLAINTEXT", "true");
             settings.put("ZAB_CLIENT_TOKENS", "tokens");
-            runs.add(zab.start(settings, List.of("zab", "start")));
+            variables.put(id, settings);
+            restart(id);
         }
         IDS.forEach(id -> await(url(id), "/health/ready", text -> true));
     }
 
+    void kill(int id) {
+        runs.remove(id).process().destroyForcibly().onExit().join();
+    }
+
+    void restart(int id) throws IOException {
+        runs.put(id, zab.start(variables.get(id), List.of("zab", "start")));
+    }
+
+    int clientPort(int id) {
+        return ports.get(5 + id);
+    }
+
     /** Connects a service in the namespace {@code shop}. */
     Zab connect() {
+        return connect(address(6));
+    }
+
+    Zab connect(String servers) {
         Properties settings = new Properties();
         settings.putAll(Map.of(
-                "zab.servers", address(6),
+                "zab.servers", servers,
                 "zab.tls.enabled", "false",
                 "zab.token-file", token.toString(),
                 "zab.recipes.lease", "60s",
@@ -78,8 +97,10 @@ final class Servers {
         String[] body = {""};
         try {
             RawClient.await(path, () -> {
-                runs.forEach(run ->
-                        assertThat(run.process().isAlive()).as(run::output).isTrue());
+                runs.values()
+                        .forEach(run -> assertThat(run.process().isAlive())
+                                .as(run::output)
+                                .isTrue());
                 try {
                     NodeClient.Answer answer = send(server, "GET", path, "");
                     body[0] = answer.text();

@@ -24,6 +24,9 @@ public final class ClientPort implements AutoCloseable {
     private static final int CONNECTIONS_MAX = (int) Math.min(20_000, HEAP / (128 << 10));
     private static final int PENDING_MAX = Math.min(4_096, CONNECTIONS_MAX / 2);
 
+    /** The seconds without service after which the port refuses connections. Its own clients learn the cause before that. */
+    private static final int UNSERVED_SWEEPS_MAX = 6;
+
     /** One version of the tokens. */
     public interface Tokens {
         /** Returns null unless the token is a client's. */
@@ -95,6 +98,7 @@ public final class ClientPort implements AutoCloseable {
     private final class Acceptor implements FramePort.Acceptor {
         private Tokens checked = tokens.get();
         private long logged;
+        private int unservedSweeps;
 
         @Override
         public FrameSocket.@Nullable Listener accept(FrameSocket socket, byte[] hello) {
@@ -119,8 +123,25 @@ public final class ClientPort implements AutoCloseable {
             return null;
         }
 
+        /** A balancer's TCP check then fails. Otherwise it would prefer this server, which has the fewest connections. */
+        @Override
+        public boolean wantsConnections() {
+            return unservedSweeps < UNSERVED_SWEEPS_MAX;
+        }
+
+        private void checkServing() {
+            boolean wanted = wantsConnections();
+            unservedSweeps = gateway.checkServing() ? 0 : Math.min(unservedSweeps + 1, UNSERVED_SWEEPS_MAX);
+            if (wanted && !wantsConnections()) {
+                LOG.warn("The client port refuses new connections until this server has a quorum and can serve");
+            } else if (!wanted && wantsConnections()) {
+                LOG.info("The client port accepts connections again");
+            }
+        }
+
         @Override
         public void sweep() {
+            checkServing();
             if (!checked.equals(tokens.get())) {
                 checked = tokens.get();
                 gateway.recheckTokens();

@@ -100,6 +100,16 @@ public final class ManagedClient implements Backend {
     }
 
     @Override
+    public Check startupCheck() {
+        ClientHealth connection = recipes.health();
+        return Optional.ofNullable(recipes.stopReason())
+                .or(() -> Optional.ofNullable(connection.attachments() == 0 ? connection.problem() : null))
+                .or(() -> Conflicts.find(coordination))
+                .map(Check::failed)
+                .orElseGet(() -> Check.passed("the client has connected, and the servers have accepted its settings"));
+    }
+
+    @Override
     public @Nullable String outage() {
         return hasStopped() ? recipes.stopReason() : recipes.health().problem();
     }

@@ -105,6 +105,13 @@ public sealed interface Frame {
 
     @Tag(28)
     record Bye(Reason reason, String message) implements Frame {
+        /** Begins the message of a server that has no quorum. Protocol 1 has no reason for this case. */
+        public static final String NOT_READY = "the server is not ready: ";
+
+        public boolean isForNoQuorum() {
+            return reason == Reason.UNAVAILABLE && message.startsWith(NOT_READY);
+        }
+
         /** Protocol 1 has no reason for this case, but every server names the command. */
         public boolean isForHeldUpgrade() {
             return reason == Reason.UNAVAILABLE && message.contains("zab finish-upgrade");

@@ -21,6 +21,11 @@ public interface BackgroundWork {
     /** Takes no further work, and interrupts nothing. The wait ends at its own timeout at the latest. */
     Runnable beginDrain();
 
+    /** Returns why it was refused in a way that only another configuration fixes, or null. The caller has the monitor. */
+    default @Nullable String refusal() {
+        return null;
+    }
+
     /** Returns a wait that ends with the work or at the timeout, also if the node's scheduler has stopped. */
     static Runnable waitFor(CompletableFuture<Void> work, Duration timeout) {
         return CompletableFuture.allOf(work).completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)::join;

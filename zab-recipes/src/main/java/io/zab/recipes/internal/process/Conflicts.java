@@ -14,14 +14,18 @@ public final class Conflicts {
     private Conflicts() {}
 
     /**
-     * Describes a conflict that should halt this node's rollout. A job that the node has lost while it ran does not count,
+     * Describes a conflict or a refused job or consumer, which should halt this node's rollout. A job that the node has lost while it ran does not count,
      * because all instances would leave service at once.
      */
     public static Optional<String> find(Coordination zab) {
         Engine engine = Engine.of(zab);
         return Optional.ofNullable(checkNamespace(engine.process()).refusal())
                 .or(() -> engine.process().callLocked(engine.jobs()::conflictSinceStart))
-                .map(Refusal::message);
+                .map(Refusal::message)
+                .or(() -> engine.process()
+                        .callLocked(() -> engine.backgroundWork()
+                                .flatMap(work -> Optional.ofNullable(work.refusal()).stream())
+                                .findFirst()));
     }
 
     /** Returns whether the cluster checks this node's namespace, and has not accepted it in the current session. */

@@ -145,11 +145,15 @@ public final class Engine {
 
     /** Begins a stop or drain of all background work in the scope, and returns the waits. */
     private List<Runnable> beginAll(Scope scope, Function<BackgroundWork, Runnable> begin) {
-        return process.callLocked(() -> Stream.of(consumers.all(), jobs.all(), groups.all())
-                .<BackgroundWork>flatMap(List::stream)
+        return process.callLocked(() -> backgroundWork()
                 .filter(work -> scope.covers(work.scope()))
                 .map(begin)
                 .toList());
+    }
+
+    /** The caller holds the monitor. */
+    Stream<BackgroundWork> backgroundWork() {
+        return Stream.of(consumers.all(), jobs.all(), groups.all()).flatMap(List::stream);
     }
 
     List<Thread> electionThreads() {

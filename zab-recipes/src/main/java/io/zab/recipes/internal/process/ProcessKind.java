@@ -4,17 +4,13 @@ import io.zab.PeerId;
 
 /** The words in which messages name a process. */
 public enum ProcessKind {
-    NODE("node", "this node was paused, had no quorum or did not apply transactions"),
-    CLIENT("client", "this process was paused or reached no server with a quorum");
+    NODE("node"),
+    CLIENT("client");
 
     public final String noun;
 
-    /** The possible causes of a lease that could not be renewed. */
-    final String lapseCauses;
-
-    ProcessKind(String noun, String lapseCauses) {
+    ProcessKind(String noun) {
         this.noun = noun;
-        this.lapseCauses = lapseCauses;
     }
 
     String name(PeerId self) {

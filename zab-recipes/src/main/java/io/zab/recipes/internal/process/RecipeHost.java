@@ -110,6 +110,16 @@ public interface RecipeHost extends Platform {
         return null;
     }
 
+    /** Returns why the renewals of a running process have not completed. */
+    default LossCause outageCause() {
+        return LossCause.NO_QUORUM;
+    }
+
+    /** Explains {@link #outageCause} to the user. */
+    default String describeOutage() {
+        return "this node had no quorum, or did not apply transactions";
+    }
+
     /** See {@link MountHost#isSuspended}. */
     default boolean isSuspended() {
         return false;

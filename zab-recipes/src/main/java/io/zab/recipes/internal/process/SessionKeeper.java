@@ -7,6 +7,7 @@ import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,12 @@ public final class SessionKeeper {
         long refuted;
         /** Whether the lease has no time limit, and so needs no renewals. */
         boolean unlimited;
+        /** When the next renewal should begin. */
+        long renewalDueAt;
+        /** The sum of the delays with which the renewals began. */
+        long lateNanos;
+        /** That sum when the last successful renewal began. */
+        long lateNanosAtRenewal;
 
         Attempt(long nonce, long proposedAt) {
             this.nonce = nonce;
@@ -43,6 +50,7 @@ public final class SessionKeeper {
 
     private final RecipeProcess process;
     private @Nullable Attempt current;
+    private final AtomicLongArray losses = new AtomicLongArray(LossCause.values().length);
     private long attempts;
     private long stoppedSession;
     private @Nullable Throwable lastFailure;
@@ -72,6 +80,11 @@ public final class SessionKeeper {
     /** Returns the session's id; 0 if there is none. */
     public long id() {
         return current == null ? 0 : current.id;
+    }
+
+    /** Returns how many sessions this process has lost for that cause. Any thread. */
+    public long losses(LossCause cause) {
+        return losses.get(cause.ordinal());
     }
 
     /** Explains why there is no usable session. */
@@ -114,15 +127,12 @@ public final class SessionKeeper {
         }
         Session session = process.views().session(attempt.id);
         if (attempt.lease != null && !attempt.lease.isValid()) {
-            lapse(
-                    attempt,
-                    "it could not be renewed for " + process.settings().lease().toMillis() + " ms, because "
-                            + process.host().kind().lapseCauses);
+            expire(attempt);
         } else if (process.host().isSuspended()) {
             // A wrong state could grant what another node holds.
-            lapse(attempt, "the node is out of service until its state is repaired");
+            lapse(attempt, LossCause.OTHER, "the node is out of service until its state is repaired");
         } else if (session == null) {
-            lapse(attempt, "the cluster ended it");
+            lapse(attempt, LossCause.OTHER, "the cluster ended it");
         } else if (session.isSuspected() && attempt.refuted != session.suspicion()) {
             attempt.refuted = session.suspicion();
             refute(attempt, session.suspicion());
@@ -131,6 +141,19 @@ public final class SessionKeeper {
             renew(attempt);
             process.claims().flush();
         }
+    }
+
+    /** Ends a session whose lease has run out. The cause is a stall if late renewals used up a third of the lease. */
+    private void expire(Attempt attempt) {
+        long stalled = attempt.lateNanos
+                - attempt.lateNanosAtRenewal
+                + Math.max(0, process.scheduler().now() - attempt.renewalDueAt);
+        LossCause cause =
+                stalled >= leaseNanos() / 3 ? LossCause.STALLED : process.host().outageCause();
+        String because = cause == LossCause.STALLED
+                ? "this process stalled for " + stalled / 1_000_000 + " ms"
+                : process.host().describeOutage();
+        lapse(attempt, cause, "it could not be renewed for " + leaseNanos() / 1_000_000 + " ms, because " + because);
     }
 
     private boolean findOpened(Attempt attempt) {
@@ -165,9 +188,11 @@ public final class SessionKeeper {
     }
 
     private void scheduleRenewal(Attempt attempt) {
+        attempt.renewalDueAt = process.scheduler().now() + leaseNanos() / RENEWALS_PER_LEASE;
         process.scheduler().urgentlyAfter(leaseNanos() / RENEWALS_PER_LEASE, () -> {
             refresh();
             if (isCurrent(attempt) && !attempt.unlimited) {
+                attempt.lateNanos += process.scheduler().now() - attempt.renewalDueAt;
                 renew(attempt);
                 scheduleRenewal(attempt);
             }
@@ -176,6 +201,7 @@ public final class SessionKeeper {
 
     private void renew(Attempt attempt) {
         long began = process.scheduler().now();
+        long late = attempt.lateNanos;
         process.host().readBarrier(MountHost.Lane.CONTROL, process.settings().lease(), (reached, failure) -> {
             if (!isCurrent(attempt)) {
                 return;
@@ -183,6 +209,7 @@ public final class SessionKeeper {
             lastFailure = failure;
             Session session = process.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
+                attempt.lateNanosAtRenewal = late;
                 extend(attempt, began);
             }
         });
@@ -213,7 +240,7 @@ public final class SessionKeeper {
     }
 
     /** The old session is not closed, so code that still uses its holds has until its expiry to stop. */
-    private void lapse(Attempt attempt, String why) {
+    private void lapse(Attempt attempt, LossCause cause, String why) {
         current = null;
         // Opening the next session also makes the cluster suspect this one.
         demand();
@@ -223,7 +250,8 @@ public final class SessionKeeper {
             String self = process.host().kind().name(process.settings().self());
             String text = Character.toUpperCase(self.charAt(0)) + self.substring(1) + " lost its session: " + why
                     + ". Its holds are lost and its waits have ended. It opens a new session, so try again";
-            LOG.warn(text);
+            losses.incrementAndGet(cause.ordinal());
+            LOG.warn("{}. {}", text, cause.remedy);
             SessionLostException lost = new SessionLostException(text);
             process.claims().failAll(lost);
             process.outbox().failWaiters(lost);
@@ -254,7 +282,7 @@ public final class SessionKeeper {
     /** Ends the lease at once, and opens a new session. */
     public void abandon(String why) {
         if (current != null) {
-            lapse(current, why);
+            lapse(current, LossCause.OTHER, why);
         }
     }
 

@@ -20,6 +20,7 @@ import io.zab.recipes.internal.format.command.ClientCommand;
 import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.LossCause;
 import io.zab.recipes.internal.process.Platform;
 import io.zab.recipes.internal.process.ProcessKind;
 import io.zab.recipes.internal.process.RecipeHost;
@@ -305,6 +306,17 @@ public final class RemoteHost implements RecipeHost {
     @Override
     public @Nullable String notReadyReason() {
         return health().problem();
+    }
+
+    @Override
+    public LossCause outageCause() {
+        return uplink.foundNoQuorum() ? LossCause.NO_QUORUM : LossCause.LINK;
+    }
+
+    @Override
+    public String describeOutage() {
+        return (uplink.foundNoQuorum() ? "its servers had no quorum (" : "it reached no working server (")
+                + uplink.problem() + ")";
     }
 
     @Override

@@ -41,6 +41,10 @@ final class Standby implements ServerLink.Owner {
         this.dialer = dialer;
     }
 
+    boolean isReady() {
+        return state == State.READY || state == State.ASKED;
+    }
+
     void tick() {
         if (link == null) {
             if (host.uplink.isAnswering() && host.uplink.ticks() >= dialTick) {

@@ -75,6 +75,7 @@ final class Uplink implements ServerLink.Owner {
     private String problem = "no server has answered yet";
     private boolean refused;
     private boolean wrongCluster;
+    private boolean noQuorum;
 
     Uplink(RemoteHost host, Link.Dialer dialer) {
         this.host = host;
@@ -112,7 +113,9 @@ final class Uplink implements ServerLink.Owner {
                 ready ? null : problem(),
                 refused,
                 wrongCluster,
-                attachments);
+                attachments,
+                isAnswering(),
+                standby.isReady());
     }
 
     void send(Frame frame) {
@@ -190,6 +193,11 @@ final class Uplink implements ServerLink.Owner {
         return welcome.server() != server && welcome.cluster().equals(cluster);
     }
 
+    /** Returns whether a server has reported that it has no quorum since this client was last served. */
+    boolean foundNoQuorum() {
+        return noQuorum;
+    }
+
     boolean foundWrongCluster() {
         return wrongCluster;
     }
@@ -226,6 +234,7 @@ final class Uplink implements ServerLink.Owner {
 
     /** Fails a link that its server has ended, other than the standby link. */
     void onBye(ServerLink from, Frame.Bye bye) {
+        noQuorum |= bye.isForNoQuorum();
         refused = bye.reason() == Frame.Reason.REFUSED;
         problem = from.address() + ": " + bye.message();
         from.fail(bye.message());
@@ -312,6 +321,7 @@ final class Uplink implements ServerLink.Owner {
         servedTick = ticks;
         readyUntil = host.process().scheduler().now() + ROUND_TICKS * tickNanos;
         refused = false;
+        noQuorum = false;
         wrongCluster = false;
         dials.closeAll();
     }

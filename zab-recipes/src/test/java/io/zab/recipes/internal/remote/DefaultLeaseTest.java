@@ -1,10 +1,13 @@
 package io.zab.recipes.internal.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.LossCause;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,46 @@ class DefaultLeaseTest {
         client.wire.hold();
         cluster.advance(Duration.ofMillis(2250));
         assertThat(cluster.node(3).gateway().clients()).hasSize(1);
+    }
+
+    @Test
+    void lostSessionNamesAStallOfTheClient() {
+        client.paused = true;
+        cluster.advance(ClientSettings.DEFAULT_LEASE);
+        client.paused = false;
+        assertLoss(client.zab, LossCause.STALLED, "this process stalled for 13500 ms");
+    }
+
+    @Test
+    void lostSessionNamesABrokenLink() {
+        client.wire.hold();
+        client.server = () -> {
+            client.wire.hold();
+            return cluster.node(3).gateway();
+        };
+        assertLoss(client.zab, LossCause.LINK, "it reached no working server");
+    }
+
+    @Test
+    void lostSessionNamesAMissingQuorum() {
+        cluster.node(2).connected = false;
+        cluster.node(3).connected = false;
+        assertLoss(client.zab, LossCause.NO_QUORUM, "its servers had no quorum");
+    }
+
+    @Test
+    void lostSessionOfANodeNamesAMissingQuorum() {
+        cluster.await(cluster.zab(3).lock("own").acquire());
+        cluster.node(3).connected = false;
+        assertLoss(cluster.zab(3), LossCause.NO_QUORUM, "this node had no quorum");
+    }
+
+    private void assertLoss(Engine zab, LossCause cause, String text) {
+        var waiting = zab.lock("lock").acquire();
+        assertThatThrownBy(() -> cluster.await(waiting)).hasMessageContaining(text);
+        for (LossCause each : LossCause.values()) {
+            assertThat(zab.process().session().losses(each)).as("%s", each).isEqualTo(each == cause ? 1 : 0);
+        }
     }
 
     @Test

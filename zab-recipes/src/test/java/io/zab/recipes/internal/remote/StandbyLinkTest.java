@@ -71,6 +71,7 @@ class StandbyLinkTest {
         cluster.advance(Duration.ofSeconds(30));
         assertThat(cluster.logSize()).isEqualTo(records);
         assertThat(client.standbys).hasSize(1);
+        assertThat(client.host.health().standby()).isTrue();
         assertThat(cluster.node(3).gateway().clients()).isEmpty();
 
         client.host.close();

@@ -116,7 +116,7 @@ public final class Dialer implements AutoCloseable {
             var unused = channel.connect(address).addListener(done -> {
                 if (!done.isSuccess()) {
                     end("it cannot be reached (" + done.cause().getMessage()
-                            + "). Check that a server has its client port there");
+                            + "). Check that a server has its client port there, and has a quorum");
                 } else if (tls == null) {
                     socket.runLocalStep(Runnable::run, this::greet);
                 } else {

@@ -28,12 +28,16 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A listening port with an event loop of its own. Until its first frame has been accepted, a connection has a deadline
  * and a small allowance of bytes, and competes only with other such connections.
  */
 public final class FramePort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FramePort.class);
+
     /** The limit of the first frame, which carries the token. */
     static final int FIRST_FRAME_BYTES_MAX = 8 << 10;
 
@@ -49,6 +53,11 @@ public final class FramePort implements AutoCloseable {
 
         /** Is called once a second. */
         default void sweep() {}
+
+        /** Is asked after each sweep. While it is false, the port refuses new connections, and keeps the open ones. */
+        default boolean wantsConnections() {
+            return true;
+        }
     }
 
     private final EventLoops loops = new EventLoops(1, true);
@@ -56,6 +65,7 @@ public final class FramePort implements AutoCloseable {
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private final @Nullable Supplier<SSLContext> tls;
     private final Acceptor acceptor;
+    private final ServerBootstrap bootstrap;
     private final int pendingMax;
     private final InetSocketAddress address;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -65,6 +75,11 @@ public final class FramePort implements AutoCloseable {
     private final Map<InetAddress, Set<Pending>> pending = new LinkedHashMap<>();
 
     private int pendingCount;
+
+    /** Closed while the port refuses connections. Confined to the event loop after the start. */
+    private Channel listening;
+
+    private boolean rebindFailed;
 
     /**
      * Opens the port.
@@ -77,7 +92,7 @@ public final class FramePort implements AutoCloseable {
         this.tls = tls;
         this.pendingMax = pendingMax;
         this.acceptor = acceptor;
-        ChannelFuture bound = new ServerBootstrap()
+        this.bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(loops.serverChannel())
                 .childHandler(new ChannelInitializer<SocketChannel>() {
@@ -86,15 +101,15 @@ public final class FramePort implements AutoCloseable {
                         add(new Pending(channel));
                         track(channel);
                     }
-                })
-                .bind(bind)
-                .awaitUninterruptibly();
+                });
+        ChannelFuture bound = bootstrap.bind(bind).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         address = (InetSocketAddress) bound.channel().localAddress();
-        track(bound.channel());
+        listening = bound.channel();
+        track(listening);
         loop.execute(this::sweep);
     }
 
@@ -129,6 +144,27 @@ public final class FramePort implements AutoCloseable {
             }
         }
         acceptor.sweep();
+        if (!acceptor.wantsConnections()) {
+            var unusedClose = listening.close();
+        } else if (!listening.isOpen() && !closed.get()) {
+            listenAgain();
+        }
+    }
+
+    /** A failed bind closes its channel, so the next sweep tries again. */
+    private void listenAgain() {
+        ChannelFuture bound = bootstrap.bind(address);
+        listening = bound.channel();
+        track(listening);
+        var unused = bound.addListener(done -> {
+            if (!done.isSuccess() && !rebindFailed) {
+                LOG.error(
+                        "The port {} cannot listen again, and keeps trying: {}",
+                        address,
+                        done.cause().getMessage());
+            }
+            rebindFailed = !done.isSuccess();
+        });
     }
 
     /** Closes the port and all its connections. Idempotent. */

@@ -11,6 +11,7 @@ import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Clients;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +59,8 @@ public final class Gateway {
     private final Set<Connection> batch = new LinkedHashSet<>();
     private long batchDueAt;
     private boolean reading;
+    private boolean probing;
+    private boolean probePassed;
     private boolean closed;
 
     /**
@@ -117,6 +120,26 @@ public final class Gateway {
                 .filter(Connection::isAttached)
                 .map(Connection::describe)
                 .toList());
+    }
+
+    /**
+     * Returns whether the node is ready, or has passed a barrier since the last call. A node may serve clients although it
+     * is not ready, as with a small heap, so this call then begins a barrier.
+     */
+    public boolean checkServing() {
+        return process.callLocked(() -> {
+            boolean ready = process.host().notReadyReason() == null;
+            boolean serving = ready || (probePassed && !process.host().isSuspended());
+            probePassed = false;
+            if (!ready && !probing && !closed) {
+                probing = true;
+                readBarrier((reached, failure) -> {
+                    probing = false;
+                    probePassed = failure == null;
+                });
+            }
+            return serving;
+        });
     }
 
     public void close() {
@@ -181,18 +204,19 @@ public final class Gateway {
         List<RecipeHost.Completion> covered =
                 awaitingBarrier.stream().map(Connection::onBarrierBegun).toList();
         awaitingBarrier.clear();
-        process.host()
-                .readBarrier(
-                        MountHost.Lane.CONTROL,
-                        process.settings().timeouts().followerTimeout().multipliedBy(2),
-                        (reached, failure) -> {
-                            covered.forEach(each -> each.complete(reached, failure));
-                            if (failure == null) {
-                                read();
-                            } else {
-                                process.scheduler().after(Admission.RETRY_NANOS, this::read);
-                            }
-                        });
+        readBarrier((reached, failure) -> {
+            covered.forEach(each -> each.complete(reached, failure));
+            if (failure == null) {
+                read();
+            } else {
+                process.scheduler().after(Admission.RETRY_NANOS, this::read);
+            }
+        });
+    }
+
+    private void readBarrier(RecipeHost.Completion completion) {
+        Duration deadline = process.settings().timeouts().followerTimeout().multipliedBy(2);
+        process.host().readBarrier(MountHost.Lane.CONTROL, deadline, completion);
     }
 
     // ---- Clients that are gone

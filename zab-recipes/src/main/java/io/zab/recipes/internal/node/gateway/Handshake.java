@@ -116,7 +116,7 @@ final class Handshake {
         } else {
             connection.close(
                     Frame.Reason.UNAVAILABLE,
-                    "the server is not ready: "
+                    Frame.Bye.NOT_READY
                             + Objects.requireNonNullElse(process.host().notReadyReason(), "it has no quorum"));
         }
     }
@@ -162,7 +162,7 @@ final class Handshake {
     private void welcome(long zxid) {
         String cluster = gateway.clusterId.get();
         if (cluster == null) {
-            connection.close(Frame.Reason.UNAVAILABLE, "the server is not ready: it is still joining its cluster");
+            connection.close(Frame.Reason.UNAVAILABLE, Frame.Bye.NOT_READY + "it is still joining its cluster");
         } else if (process.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             connection.send(new Frame.Welcome(

@@ -96,6 +96,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     private Step step = Step.NONE;
     private Scheduler.@Nullable Alarm alarm;
     private Scheduler.@Nullable Alarm stopAlarm;
+    private @Nullable String refusal;
     private long notBefore;
     private long replanNotBefore;
     /** The job's revision whose next occurrence this runner has confirmed. */
@@ -146,6 +147,11 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         return !isServing()
                 ? null
                 : jobs.foreignOwner(this).map(View.ForeignOwner::refusal).orElse(null);
+    }
+
+    @Override
+    public @Nullable String refusal() {
+        return isServing() ? refusal : null;
     }
 
     /** Takes the next step, if one is due. It may be called at any time. */
@@ -223,6 +229,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     protected void refresh() {
         if (membership != Membership.JOINED) {
             membership = Membership.JOINED;
+            refusal = null;
             jobs.onJoined(this);
         }
         jobs.clock.start();
@@ -247,6 +254,9 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         }
         stopIfNodeClosed();
         supervisor.onClaimEnd(process.isClosed() ? "the node has closed or stopped" : "the node has lost its session");
+        if (failure instanceof IllegalArgumentException) {
+            refusal = "a job cannot run. " + failure.getMessage();
+        }
         if (mode == Mode.SERVING && !(failure instanceof SessionLostException)) {
             jobs.warnOfDelay(this, failure);
         }

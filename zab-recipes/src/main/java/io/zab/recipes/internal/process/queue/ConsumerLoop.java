@@ -76,6 +76,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     private boolean paused;
     private volatile long interruptAt;
     private boolean stopping;
+    private @Nullable String refusal;
     private long nextWarningAt;
     private Scheduler.@Nullable Alarm stopAlarm;
 
@@ -109,6 +110,11 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
             advance();
         });
         return this;
+    }
+
+    @Override
+    public @Nullable String refusal() {
+        return stopping ? null : refusal;
     }
 
     // ---- Taking
@@ -188,6 +194,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
 
         @Override
         protected void refresh() {
+            refusal = null;
             if (run == null && process.views().claim(claimId()) instanceof View.Taken taken) {
                 if (queue.rejectIfExhausted(taken)) {
                     takes.remove(this);
@@ -233,6 +240,9 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
                 run.onDeliveryEnded();
             } else {
                 takes.remove(this);
+                if (failure instanceof IllegalArgumentException) {
+                    refusal = "a consumer cannot take messages. " + failure.getMessage();
+                }
                 pause(failure);
             }
         }

@@ -72,6 +72,21 @@ class GatewayTest {
     }
 
     @Test
+    void serverThatIsNotReadyServesOnlyWhileItPassesBarriers() {
+        ScriptedCluster.Node server = cluster.node(3);
+        assertThat(server.gateway().checkServing()).isTrue();
+
+        server.notReadyReason = "its heap is small";
+        server.gateway().checkServing();
+        cluster.run();
+        assertThat(server.gateway().checkServing()).isTrue();
+
+        server.connected = false;
+        cluster.advance(ScriptedCluster.LEASE);
+        assertThat(server.gateway().checkServing()).isFalse();
+    }
+
+    @Test
     void onlyCommandsOfNodesOperatorsAndOlderVersionsHaveNoRule() throws Exception {
         assertThat(commandTypes().stream()
                         .filter(type -> !CommandRules.hasRule(type))
