@@ -114,12 +114,8 @@ class EarlyCommitTest {
     @Test
     void leaderAllowsNoEarlyCommitUntilAnOverdueVoterHasAcknowledged() {
         lead(3, 1, 2);
-        propose()
-                .durable()
-                .receive(1, new Message.Ack(1, EPOCH, FIRST))
-                .pass(600, 1, 2)
-                .sent
-                .clear();
+        propose().durable().receive(1, new Message.Ack(1, EPOCH, FIRST)).pass(600);
+        answerHeartbeat(2).sent.clear();
         assertThat(propose().durable().sent(Message.Ack.class)).isEmpty();
 
         peer.receive(2, new Message.Ack(2, EPOCH, FIRST));
