@@ -57,6 +57,8 @@ class LifecycleTest {
 
     @Test
     void closingTheContextFreesThePortAndTheDirectoryAndKeepsTheState() {
+        // Spring caches the contexts of other test classes, with their nodes.
+        var earlier = Thread.getAllStackTraces().keySet();
         var runner = singleNode(directory);
         AtomicReference<ZabNode> first = new AtomicReference<>();
         runner.run(context -> {
@@ -66,7 +68,7 @@ class LifecycleTest {
 
         assertThat(first.get().status().role()).isEqualTo(Role.STOPPED);
         assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().startsWith("zab-"));
+                .noneMatch(thread -> thread.getName().startsWith("zab-") && !earlier.contains(thread));
         runner.run(context -> assertThat(
                         context.getBean(Coordination.class).counter("visits").get())
                 .succeedsWithin(DEADLINE)
