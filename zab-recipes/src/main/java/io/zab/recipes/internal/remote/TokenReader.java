@@ -11,6 +11,7 @@ final class TokenReader {
     private final RemoteHost host;
     private List<Consumer<String>> waiting = new ArrayList<>();
     private String last;
+    private boolean used;
     private boolean reading;
 
     TokenReader(RemoteHost host, String first) {
@@ -18,8 +19,13 @@ final class TokenReader {
         this.last = first;
     }
 
-    /** Passes the current token to the action later, under the monitor. */
+    /** Passes the current token to the action, under the monitor. The first link gets it at once, from the start's read. */
     void read(Consumer<String> action) {
+        if (!used) {
+            used = true;
+            action.accept(last);
+            return;
+        }
         waiting.add(action);
         if (!reading) {
             reading = true;
