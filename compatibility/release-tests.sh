@@ -54,7 +54,7 @@ run_tests() {
   grep -rlE 'recipes\.internal|\.zab\(' --exclude-dir={internal,sim,consumer} --exclude=ScriptedJob.java \
     src/test/java >adapted || true
   if [[ $1 == zab-recipes ]]; then
-    helpers=("$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,OnClients,remote/{ClientViews,Pipe}},job/ScriptedJob}.java)
+    helpers=("$root/$1"/src/test/java/io/zab/recipes/{internal/{ScriptedCluster,ScriptedClient,DispatchingStages,OnClients,remote/{ClientViews,Pipe}},job/ScriptedJob}.java)
   fi
   if [[ -s adapted ]]; then
     xargs sed -E -i -f "$root/compatibility/moved-internals.sed" <adapted
