@@ -12,7 +12,8 @@ logs=$(mktemp -d)
 # Each run starts at a random seed. A failing seed prints the command that replays it.
 base=$(($(od -An -N5 -tu8 /dev/urandom)))
 simulate=(java -Xmx2g -XX:+UseParallelGC -jar "$jar" simulate --seed "$base" --threads 2 --dir target/simulate-failures)
-operations=(java -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "zab-server/target/test-classes:$jar" io.zab.server.threads.OperatedRuns)
+# The simulated disks are in the heap, and take up to 300 MB in each run.
+operations=(java -Xmx3g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "zab-server/target/test-classes:$jar" io.zab.server.threads.OperatedRuns)
 current=
 began=0
 

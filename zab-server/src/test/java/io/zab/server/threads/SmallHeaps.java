@@ -1,6 +1,7 @@
 package io.zab.server.threads;
 
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.node.RecipeNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -10,6 +11,7 @@ import java.util.function.Predicate;
 /** Deploys a release whose heap is too small for the state, or barely holds it, and takes it back. */
 final class SmallHeaps {
     private static final byte[] VALUE = new byte[100_000];
+    private static final long SMALL_BYTES = 1 << 20;
     private static final Duration REPORTS = Duration.ofSeconds(3);
 
     private final OperatedRun run;
@@ -30,6 +32,7 @@ final class SmallHeaps {
         reached.forEach(id -> run.deploy(id, run.deployment.release.withHeap(1)));
         if (everywhere) {
             reached.forEach(id -> run.awaitReady("FullClusterServes", id));
+            run.supervise("FullClusterRefuses", () -> clusterLimit(other) <= SMALL_BYTES);
             write("FullClusterRefuses", other, accepted -> !accepted);
         } else {
             checkCanary(canary, other, choices);
@@ -38,8 +41,15 @@ final class SmallHeaps {
             run.deploy(id, run.deployment.release);
             run.awaitReady("UndoneRolloutServesAgain", id);
         }
+        run.supervise("UndoneRolloutServesAgain", () -> clusterLimit(other) > SMALL_BYTES);
         write("UndoneRolloutServesAgain", other, accepted -> accepted);
         run.retry("BacklogDrains", deadline -> deleteAll(other));
+    }
+
+    /** Polling with writes instead would fill the change log, and with it every snapshot on the simulated disks. */
+    private long clusterLimit(int id) {
+        RecipeNode node = RecipeNode.of(run.recipes(id));
+        return node.process().callLocked(node.state().budget()::limit);
     }
 
     private void checkCanary(int canary, int other, SplittableRandom choices) {
