@@ -11,21 +11,31 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Holds each new {@link ScriptedCluster} at the previous version of the mount, in this class and its nested classes. */
+/** Holds each new {@link ScriptedCluster} at an earlier version of the mount, in this class and its nested classes. */
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("long")
 @ExtendWith(AtPreviousVersion.Mode.class)
 public @interface AtPreviousVersion {
-    /** Marks a test of something that differs at that version. The value states the difference. */
+    int value() default Records.VERSION - 1;
+
+    /** Marks a test of something that differs at earlier versions. The value states the difference. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Skip {
         String value();
+
+        /** Returns the last version that differs. */
+        int upTo() default 3;
     }
 
     final class Mode implements BeforeAllCallback, AfterAllCallback, ExecutionCondition {
         @Override
         public void beforeAll(ExtensionContext context) {
-            ScriptedCluster.DEFAULT_VERSION.set(Records.VERSION - 1);
+            ScriptedCluster.DEFAULT_VERSION.set(versionOf(context));
+        }
+
+        private static int versionOf(ExtensionContext context) {
+            AtPreviousVersion own = context.getRequiredTestClass().getAnnotation(AtPreviousVersion.class);
+            return own != null ? own.value() : versionOf(context.getParent().orElseThrow());
         }
 
         @Override
@@ -37,6 +47,7 @@ public @interface AtPreviousVersion {
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             return context.getTestMethod()
                     .map(method -> method.getAnnotation(Skip.class))
+                    .filter(skip -> versionOf(context) <= skip.upTo())
                     .map(skip -> ConditionEvaluationResult.disabled(skip.value()))
                     .orElse(ConditionEvaluationResult.enabled(""));
         }

@@ -11,6 +11,7 @@ import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
@@ -349,7 +350,7 @@ public final class ScriptedCluster {
         this.version = version;
         this.fastRelease = fastRelease;
         // A cluster serves no client before its upgrade.
-        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version == Records.VERSION;
+        onClients = Boolean.TRUE.equals(OnClients.Mode.CLIENTS.get()) && version >= Feature.CLIENTS.version();
         List.of(1, 2, 3).forEach(this::restart);
         elect(1);
     }

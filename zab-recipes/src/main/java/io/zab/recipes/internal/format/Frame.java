@@ -8,7 +8,7 @@ import java.util.UUID;
 /** The messages between a client and a server. A released frame never changes; a later protocol version adds frames. */
 public sealed interface Frame {
     /** The newest protocol version. */
-    int PROTOCOL = 1;
+    int PROTOCOL = 2;
 
     /** The most queries of a connection that are not answered. */
     int QUERIES_MAX = 256;
@@ -117,6 +117,10 @@ public sealed interface Frame {
             return reason == Reason.UNAVAILABLE && message.contains("zab finish-upgrade");
         }
     }
+
+    /** Protocol 2: the version of the replicated state. It precedes {@link Attached}, and follows each rise. */
+    @Tag(29)
+    record Active(int version) implements Frame {}
 
     /** The constants' names are sent. */
     enum Rejection {

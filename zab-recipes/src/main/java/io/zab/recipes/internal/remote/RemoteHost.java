@@ -57,6 +57,10 @@ public final class RemoteHost implements RecipeHost {
     private final Semaphore capacity = new Semaphore(WEIGHT_MAX, true);
     private final AtomicInteger rejections = new AtomicInteger();
     private volatile int payloadBytesMax = RECORD_BYTES_MAX;
+
+    /** A server welcomes no client before this version is active. It never falls. */
+    private volatile int activeVersion = Feature.CLIENTS.version();
+
     private int id;
     private long identity;
     private boolean closed;
@@ -132,6 +136,10 @@ public final class RemoteHost implements RecipeHost {
     void setLimits(int payloadBytes, int commandWindowBytes) {
         payloadBytesMax = Math.min(payloadBytes, RECORD_BYTES_MAX);
         commands.setWindow(commandWindowBytes);
+    }
+
+    void onActive(int version) {
+        activeVersion = Math.max(activeVersion, version);
     }
 
     void onAttached(long asIdentity, Frame.Attached attached, List<View> views) {
@@ -324,10 +332,9 @@ public final class RemoteHost implements RecipeHost {
         return true;
     }
 
-    /** A server welcomes no client before this version is active. A later protocol version may report a higher one. */
     @Override
     public int activeVersion() {
-        return Feature.CLIENTS.version();
+        return activeVersion;
     }
 
     @Override

@@ -270,6 +270,8 @@ final class Uplink implements ServerLink.Owner {
                 state = State.ATTACHING;
                 heardTick = ticks;
             }
+        } else if (frame instanceof Frame.Active active) {
+            host.onActive(active.version());
         } else if (isAttached()) {
             return deliver(frame, bytes);
         } else if (frame instanceof Frame.Attached full) {

@@ -59,13 +59,14 @@ class FramesTest {
     }
 
     @Test
-    void framesHaveTheStoredBytesOfVersion1() throws IOException {
-        try (var in = getClass().getResourceAsStream("/client-protocol-1.txt")) {
-            assertThat(describeProtocol())
-                    .isEqualTo(new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                            .lines()
-                            .toList());
+    void framesHaveTheStoredBytesOfEachVersion() throws IOException {
+        List<String> stored = new ArrayList<>();
+        for (int version = 1; version <= Frame.PROTOCOL; version++) {
+            try (var in = getClass().getResourceAsStream("/client-protocol-" + version + ".txt")) {
+                new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(stored::add);
+            }
         }
+        assertThat(describeProtocol()).containsExactlyInAnyOrderElementsOf(stored);
         for (byte[] frame : samples((type, component) -> null).values()) {
             assertThat(Frames.encode(Frames.decode(frame))).isEqualTo(frame);
         }

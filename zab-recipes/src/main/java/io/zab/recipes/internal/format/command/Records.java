@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** Encodes commands as log records: one byte with the code of a part of the state, and then the command. Thread-safe. */
 public final class Records {
     /** The newest version of the mount. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** The lowest code of each mount version, from version 1 on. */
-    private static final int[] FIRST_CODES = {0, 16, 32, 64};
+    private static final int[] FIRST_CODES = {0, 16, 32, 64, 96};
 
     private record Part<C extends Command>(int code, Class<C> type, Codec<C> codec) {
         Part(int code, Class<C> type) {
@@ -59,7 +59,8 @@ public final class Records {
             new Part<>(80, ClientCommand.class),
             new Part<>(90, InstanceCommand.class),
             new Part<>(91, FailWithFrames.class),
-            new Part<>(92, DeleteBatch.class));
+            new Part<>(92, DeleteBatch.class),
+            new Part<>(96, UpgradeCommand.class));
 
     private static final Map<Integer, Part<?>> BY_CODE =
             PARTS.stream().collect(Collectors.toMap(Part::code, Function.identity()));

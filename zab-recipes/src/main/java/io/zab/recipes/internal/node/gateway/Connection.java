@@ -156,11 +156,18 @@ final class Connection implements Gateway.Accepted {
             return;
         }
         phase = Phase.ATTACHED;
+        sendVersion();
         Clients clients = node.state().clients();
         long applied = Objects.requireNonNull(clients.get(id)).applied();
         sendViews(
                 gateway.publisher.add(this),
                 views -> new Frame.Attached(id, node.state().zxid(), views, applied, clients.resultsOf(id)));
+    }
+
+    void sendVersion() {
+        if (isAttached() && caller().protocol() >= 2) {
+            send(new Frame.Active(node.state().version()));
+        }
     }
 
     // ---- Commands

@@ -57,6 +57,7 @@ public final class Gateway {
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
     private final Set<Connection> batch = new LinkedHashSet<>();
+    private int version;
     private long batchDueAt;
     private boolean reading;
     private boolean probing;
@@ -82,6 +83,10 @@ public final class Gateway {
             process.observe(new StateListener() {
                 @Override
                 public void afterRecord() {
+                    if (version != node.state().version()) {
+                        version = node.state().version();
+                        List.copyOf(connections).forEach(Connection::sendVersion);
+                    }
                     publisher.afterRecord();
                 }
 

@@ -40,6 +40,11 @@ final class Handshake {
 
     /** What exists once the token is accepted. */
     record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {
+        /** Returns the protocol version in use. The server sends no frame or view of a later one. */
+        int protocol() {
+            return Math.min(hello.protocol(), Frame.PROTOCOL);
+        }
+
         /** Returns how long the client may be silent. A slow one keeps its link for most of its lease. */
         long silenceLimitNanos() {
             return Math.max(hello.leaseNanos() / 3, hello.leaseNanos() - MOVE_NANOS);
@@ -166,7 +171,7 @@ final class Handshake {
         } else if (process.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             connection.send(new Frame.Welcome(
-                    Frame.PROTOCOL,
+                    caller().protocol(),
                     cluster,
                     process.settings().self().value(),
                     zxid,
