@@ -2,6 +2,7 @@ package io.zab.recipes.internal.format.config;
 
 import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
+import io.zab.recipes.Limits;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Answer;
@@ -11,8 +12,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store at one moment. Immutable, so it can be read without the monitor.
@@ -79,6 +86,37 @@ public record ConfigView(PersistentMap<String, KeyHistory> keys, Revisions log, 
 
     private static long epoch(long revision) {
         return new Zxid(revision).epoch();
+    }
+
+    /**
+     * Returns the log's revisions after this one, in order. It may leave out those that changed no key under the prefix. The
+     * histories of a few keys name them faster than the log does, which every watch would otherwise read to its end.
+     */
+    public Iterable<Revision> revisionsAfter(long seen, String prefix) {
+        NavigableSet<Long> known = revisionsInHistories(seen, prefix);
+        LongFunction<@Nullable Revision> after = known == null
+                ? log::after
+                : zxid -> {
+                    Long next = known.higher(zxid);
+                    return next == null ? null : log.after(next - 1);
+                };
+        return () -> Stream.iterate(after.apply(seen), Objects::nonNull, row -> after.apply(row.zxid()))
+                .iterator();
+    }
+
+    /** Returns null if the prefix has more keys than the log can have later revisions, or a history is too short. */
+    private @Nullable NavigableSet<Long> revisionsInHistories(long seen, String prefix) {
+        NavigableSet<Long> found = new TreeSet<>();
+        long keysLeft = Math.min(revision - seen, Limits.CHANGE_LOG_REVISIONS);
+        for (PersistentMap.Node<String, KeyHistory> row : keys.from(prefix)) {
+            if (!row.key().startsWith(prefix)) {
+                break;
+            }
+            if (--keysLeft < 0 || !row.value().collectRevisionsAfter(seen, found)) {
+                return null;
+            }
+        }
+        return keys.size() == 0 ? null : found; // An excerpt has changes, but no keys.
     }
 
     public Optional<Entry> get(String key) {

@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The latest versions of one key. Immutable. */
@@ -73,6 +74,17 @@ public final class KeyHistory {
     /** Returns at least one version, newest first. */
     public List<Version> versions() {
         return List.of(versions);
+    }
+
+    /** Adds the revisions of the later versions. Returns false if the history may have dropped one. */
+    boolean collectRevisionsAfter(long seen, Set<Long> into) {
+        for (Version version : versions) {
+            if (version.revision() <= seen) {
+                return true;
+            }
+            into.add(version.revision());
+        }
+        return versions.length < Limits.KEY_VERSIONS;
     }
 
     public Version current() {

@@ -240,8 +240,7 @@ final class Watches implements StateListener {
                 return call(view.revision(), () -> watcher.onReset(entries));
             }
             int delivered = 0;
-            Revisions log = view.log();
-            for (ConfigView.Revision row = log.after(seen); row != null; row = log.after(row.zxid())) {
+            for (ConfigView.Revision row : view.revisionsAfter(seen, prefix)) {
                 List<Change> changes =
                         row.under(prefix).stream().map(warnings::checked).toList();
                 if (!changes.isEmpty()

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.KeyHistory;
 import io.zab.recipes.internal.format.config.StoredEntry;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -54,8 +55,10 @@ public final class ConfigViews {
         }
         List<View> parts = new ArrayList<>();
         long bytes = 0;
-        ConfigView.Revision row = view.log().after(seen);
-        for (; row != null && bytes < CHANGES_BYTES; row = view.log().after(seen)) {
+        Iterator<ConfigView.Revision> rows =
+                view.revisionsAfter(seen, query.name()).iterator();
+        while (rows.hasNext() && bytes < CHANGES_BYTES) {
+            ConfigView.Revision row = rows.next();
             seen = row.zxid();
             for (ConfigView.KeyChange change : row.changes()) {
                 if (change.key().startsWith(query.name())) {
@@ -64,7 +67,7 @@ public final class ConfigViews {
                 }
             }
         }
-        parts.add(0, new View.WatchPosition(row == null ? view.revision() : seen, false, row != null));
+        parts.add(0, new View.WatchPosition(rows.hasNext() ? seen : view.revision(), false, rows.hasNext()));
         return new Answer(parts);
     }
 }
