@@ -72,6 +72,40 @@ class HeldUpgradeCallsTest {
         assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
     }
 
+    private static CompletableFuture<Void> callOfVersion5(Engine zab) {
+        CompletableFuture<Void> call = new CompletableFuture<>();
+        zab.process()
+                .runLocked(() -> zab.process().gate(5).whenOpenUnlessHeld(failure -> {
+                    var unused = failure == null ? call.complete(null) : call.completeExceptionally(failure);
+                }));
+        return call;
+    }
+
+    @Test
+    void clientRefusesCallsOfTheHeldVersionAtOnceAndServesTheOthers() {
+        cluster = ScriptedCluster.atVersion(4);
+        Engine zab = cluster.connect(2, "any").zab;
+        CompletableFuture<Void> waiting = callOfVersion5(zab);
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(waiting).isNotDone();
+
+        cluster.hold = "the version is held back. Run \"zab finish-upgrade\"";
+        assertRefusedAtOnce(waiting);
+        assertRefusedAtOnce(callOfVersion5(cluster.connect(3, "any").zab));
+        assertThat(cluster.await(zab.lock("lock").acquire()).isValid()).isTrue();
+        cluster.completeUpgrade();
+        assertThat(callOfVersion5(zab)).isCompleted();
+    }
+
+    @Test
+    void clientRecognisesAHeldUpgradeWhateverTheServersText() {
+        cluster = ScriptedCluster.atVersion(3);
+        cluster.hold = "an operator must act";
+        var call = cluster.connect(2, "any").zab.config().get("key");
+        assertThat(cluster.advanceUntil(call)).isLessThan(Duration.ofSeconds(2));
+        assertThatThrownBy(call::join).hasMessageContaining("an operator must act");
+    }
+
     @Test
     @Timeout(60)
     void lockViewOfAClientWaitsUntilTheUpgradeIsFinished() throws Exception {

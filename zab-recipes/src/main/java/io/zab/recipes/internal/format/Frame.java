@@ -103,24 +103,55 @@ public sealed interface Frame {
     @Tag(27)
     record Answered(long number, long zxid, List<View> parts, boolean last) implements Frame {}
 
+    /** The last frame of a link. */
+    sealed interface End extends Frame {
+        Reason reason();
+
+        Obstacle obstacle();
+
+        String message();
+    }
+
+    /** Ends a link of protocol 1, or one whose token the server has not accepted. */
     @Tag(28)
-    record Bye(Reason reason, String message) implements Frame {
-        /** Begins the message of a server that has no quorum. Protocol 1 has no reason for this case. */
+    record Bye(Reason reason, String message) implements End {
+        /** Begins the message of a server that has no quorum. */
         public static final String NOT_READY = "the server is not ready: ";
 
-        public boolean isForNoQuorum() {
-            return reason == Reason.UNAVAILABLE && message.startsWith(NOT_READY);
-        }
-
-        /** Protocol 1 has no reason for this case, but every server names the command. */
-        public boolean isForHeldUpgrade() {
-            return reason == Reason.UNAVAILABLE && message.contains("zab finish-upgrade");
+        /** Protocol 1 has no code for this, so only the text shows it. */
+        @Override
+        public Obstacle obstacle() {
+            if (reason != Reason.UNAVAILABLE) {
+                return Obstacle.OTHER;
+            } else if (message.startsWith(NOT_READY)) {
+                return Obstacle.NO_QUORUM;
+            }
+            return message.contains("zab finish-upgrade") ? Obstacle.HELD_UPGRADE : Obstacle.OTHER;
         }
     }
 
     /** Protocol 2: the version of the replicated state. It precedes {@link Attached}, and follows each rise. */
     @Tag(29)
     record Active(int version) implements Frame {}
+
+    /** Protocol 2: replaces {@link Bye}. */
+    @Tag(120)
+    record Closing(Reason reason, Obstacle obstacle, String message) implements End {}
+
+    /**
+     * Protocol 2: why the server's newest version of the state is not active. It follows {@link Active}.
+     *
+     * @param held whether the version waits for an operator
+     */
+    @Tag(121)
+    record Inactive(boolean held, String cause) implements Frame {}
+
+    /** Why a server cannot serve a client. The constants' names are sent. */
+    enum Obstacle {
+        NO_QUORUM,
+        HELD_UPGRADE,
+        OTHER
+    }
 
     /** The constants' names are sent. */
     enum Rejection {

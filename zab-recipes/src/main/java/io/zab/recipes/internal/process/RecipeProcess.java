@@ -395,7 +395,7 @@ public final class RecipeProcess {
         return gate(feature.version());
     }
 
-    private VersionGate gate(int version) {
+    public VersionGate gate(int version) {
         return gates.get(version - 2);
     }
 

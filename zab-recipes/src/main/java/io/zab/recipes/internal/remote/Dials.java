@@ -61,7 +61,7 @@ final class Dials implements ServerLink.Owner {
 
     @Override
     public boolean onFrame(ServerLink link, Frame frame, int bytes) {
-        if (frame instanceof Frame.Bye bye) {
+        if (frame instanceof Frame.End bye) {
             host.uplink.onBye(link, bye);
         } else if (!(frame instanceof Frame.Welcome welcome)) {
             return false;

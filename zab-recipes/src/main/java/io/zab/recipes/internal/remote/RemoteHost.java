@@ -28,6 +28,7 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.UpgradeHeldException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,9 @@ public final class RemoteHost implements RecipeHost {
 
     /** As on a node, some rejections come later, so that a stage which retries at once cannot overflow its stack. */
     private static final int DEFERRED_REJECTION_EVERY = 32;
+
+    private static final Frame.Inactive OLDER_SERVER =
+            new Frame.Inactive(false, "this client's server runs an older release. Upgrade the servers");
 
     final Platform platform;
     final ClientSettings settings;
@@ -60,6 +64,8 @@ public final class RemoteHost implements RecipeHost {
 
     /** A server welcomes no client before this version is active. It never falls. */
     private volatile int activeVersion = Feature.CLIENTS.version();
+
+    private volatile Frame.Inactive inactive = OLDER_SERVER;
 
     private int id;
     private long identity;
@@ -136,6 +142,15 @@ public final class RemoteHost implements RecipeHost {
     void setLimits(int payloadBytes, int commandWindowBytes) {
         payloadBytesMax = Math.min(payloadBytes, RECORD_BYTES_MAX);
         commands.setWindow(commandWindowBytes);
+    }
+
+    void onWelcome(Frame.Welcome welcome) {
+        setLimits(welcome.payloadBytesMax(), welcome.commandWindowBytes());
+        inactive = OLDER_SERVER; // Any other server sends its own cause.
+    }
+
+    void onInactive(Frame.Inactive current) {
+        inactive = current;
     }
 
     void onActive(int version) {
@@ -335,6 +350,17 @@ public final class RemoteHost implements RecipeHost {
     @Override
     public int activeVersion() {
         return activeVersion;
+    }
+
+    @Override
+    public String describeInactiveVersion() {
+        return Objects.requireNonNullElse(notReadyReason(), inactive.cause());
+    }
+
+    @Override
+    public @Nullable String heldUpgrade() {
+        Frame.Inactive known = inactive;
+        return known.held() ? known.cause() : null;
     }
 
     @Override

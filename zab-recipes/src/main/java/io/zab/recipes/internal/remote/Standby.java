@@ -115,7 +115,7 @@ final class Standby implements ServerLink.Owner {
 
     @Override
     public boolean onFrame(ServerLink from, Frame frame, int bytes) {
-        if (frame instanceof Frame.Bye bye) {
+        if (frame instanceof Frame.End bye) {
             from.fail(bye.message());
         } else if (!(frame instanceof Frame.Welcome welcome)) {
             return false;

@@ -228,17 +228,17 @@ final class Uplink implements ServerLink.Owner {
         state = State.ATTACHING;
         heardTick = ticks;
         unfinishedAttaches = Math.min(Dials.LINKS_MAX, unfinishedAttaches + 1);
-        host.setLimits(welcome.payloadBytesMax(), welcome.commandWindowBytes());
+        host.onWelcome(welcome);
         next.send(new Frame.Attach(host.settings.secret(), identity, ++generation));
     }
 
     /** Fails a link that its server has ended, other than the standby link. */
-    void onBye(ServerLink from, Frame.Bye bye) {
-        noQuorum |= bye.isForNoQuorum();
+    void onBye(ServerLink from, Frame.End bye) {
+        noQuorum |= bye.obstacle() == Frame.Obstacle.NO_QUORUM;
         refused = bye.reason() == Frame.Reason.REFUSED;
         problem = from.address() + ": " + bye.message();
         from.fail(bye.message());
-        if (attachments == 0 && bye.isForHeldUpgrade()) {
+        if (attachments == 0 && bye.obstacle() == Frame.Obstacle.HELD_UPGRADE) {
             host.onUpgradeHeld(from.address() + ": " + bye.message());
         }
     }
@@ -261,7 +261,7 @@ final class Uplink implements ServerLink.Owner {
 
     @Override
     public boolean onFrame(ServerLink from, Frame frame, int bytes) {
-        if (frame instanceof Frame.Bye bye) {
+        if (frame instanceof Frame.End bye) {
             identity += bye.reason() == Frame.Reason.NEW_IDENTITY ? 1 : 0;
             onBye(from, bye);
         } else if (frame instanceof Frame.Part part) {
@@ -272,6 +272,8 @@ final class Uplink implements ServerLink.Owner {
             }
         } else if (frame instanceof Frame.Active active) {
             host.onActive(active.version());
+        } else if (frame instanceof Frame.Inactive inactive) {
+            host.onInactive(inactive);
         } else if (isAttached()) {
             return deliver(frame, bytes);
         } else if (frame instanceof Frame.Attached full) {

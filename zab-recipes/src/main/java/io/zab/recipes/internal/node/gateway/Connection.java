@@ -167,6 +167,7 @@ final class Connection implements Gateway.Accepted {
     void sendVersion() {
         if (isAttached() && caller().protocol() >= 2) {
             send(new Frame.Active(node.state().version()));
+            gateway.inactive.ifPresent(this::send);
         }
     }
 
@@ -356,6 +357,10 @@ final class Connection implements Gateway.Accepted {
     }
 
     void close(Frame.Reason reason, String why) {
+        close(reason, Frame.Obstacle.OTHER, why);
+    }
+
+    void close(Frame.Reason reason, Frame.Obstacle obstacle, String why) {
         if (phase == Phase.CLOSED) {
             return;
         }
@@ -371,7 +376,8 @@ final class Connection implements Gateway.Accepted {
         }
         gateway.admission.cancelUrgent(this);
         gateway.forget(this);
-        link.send(Frames.encode(new Frame.Bye(reason, why)));
+        boolean hasCodes = isAuthenticated() && caller().protocol() >= 2;
+        link.send(Frames.encode(hasCodes ? new Frame.Closing(reason, obstacle, why) : new Frame.Bye(reason, why)));
         link.close();
     }
 

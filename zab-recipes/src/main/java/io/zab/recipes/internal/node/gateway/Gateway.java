@@ -5,6 +5,7 @@ import io.zab.NodeClosedException;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.format.command.ClientCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.process.RecipeHost;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,9 @@ public final class Gateway {
     final LargestUser largestUser;
     final SharedMemory questionMemory;
 
+    /** What the clients know about a version that is not active. */
+    Optional<Frame.Inactive> inactive = Optional.empty();
+
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
     private final Set<Connection> batch = new LinkedHashSet<>();
@@ -84,8 +89,7 @@ public final class Gateway {
                 @Override
                 public void afterRecord() {
                     if (version != node.state().version()) {
-                        version = node.state().version();
-                        List.copyOf(connections).forEach(Connection::sendVersion);
+                        reportVersion();
                     }
                     publisher.afterRecord();
                 }
@@ -171,6 +175,19 @@ public final class Gateway {
         batch.remove(connection);
     }
 
+    /** Sends the active version and the obstacle to the next one, if either has changed. */
+    private void reportVersion() {
+        RecipeHost host = process.host();
+        Optional<Frame.Inactive> current = node.state().version() < Records.VERSION
+                ? Optional.of(new Frame.Inactive(host.heldUpgrade() != null, host.describeInactiveVersion()))
+                : Optional.empty();
+        if (version != node.state().version() || !current.equals(inactive)) {
+            version = node.state().version();
+            inactive = current;
+            List.copyOf(connections).forEach(Connection::sendVersion);
+        }
+    }
+
     // ---- Read barriers
 
     /** Includes the connection in a barrier that begins after this call. All connections share one at a time. */
@@ -232,6 +249,7 @@ public final class Gateway {
             return;
         }
         long gap = 2 * process.settings().timeouts().heartbeat().toNanos();
+        reportVersion();
         Set<String> attaching = new TreeSet<>();
         for (Connection connection : List.copyOf(connections)) {
             connection.countSilence(gap);

@@ -119,11 +119,12 @@ final class Handshake {
         } else if (standby) {
             gateway.awaitBarrier(connection);
         } else {
-            connection.close(
-                    Frame.Reason.UNAVAILABLE,
-                    Frame.Bye.NOT_READY
-                            + Objects.requireNonNullElse(process.host().notReadyReason(), "it has no quorum"));
+            closeAsNotReady(Objects.requireNonNullElse(process.host().notReadyReason(), "it has no quorum"));
         }
+    }
+
+    private void closeAsNotReady(String why) {
+        connection.close(Frame.Reason.UNAVAILABLE, Frame.Obstacle.NO_QUORUM, Frame.Bye.NOT_READY + why);
     }
 
     private void authenticate(Frame.Hello hello) {
@@ -167,7 +168,7 @@ final class Handshake {
     private void welcome(long zxid) {
         String cluster = gateway.clusterId.get();
         if (cluster == null) {
-            connection.close(Frame.Reason.UNAVAILABLE, Frame.Bye.NOT_READY + "it is still joining its cluster");
+            closeAsNotReady("it is still joining its cluster");
         } else if (process.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             connection.send(new Frame.Welcome(
@@ -181,6 +182,7 @@ final class Handshake {
             process.host().requestVersion();
             connection.close(
                     Frame.Reason.UNAVAILABLE,
+                    process.host().heldUpgrade() == null ? Frame.Obstacle.OTHER : Frame.Obstacle.HELD_UPGRADE,
                     "the cluster cannot serve clients yet, because "
                             + process.host().describeInactiveVersion());
         }
