@@ -51,6 +51,9 @@ final class HistorySender {
 
     private long voterWindowBytes;
 
+    /** The window under which records were last sent or read. */
+    private long usedWindowBytes;
+
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
     /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
@@ -90,8 +93,13 @@ final class HistorySender {
         this.observer = observer;
     }
 
-    void setVoterWindow(long bytes) {
-        voterWindowBytes = bytes;
+    void setVoterWindow(long bytes, boolean mayGrow) {
+        voterWindowBytes = mayGrow ? bytes : Math.min(voterWindowBytes, bytes);
+    }
+
+    /** Whether an earlier, larger window has left more in flight than a window of this size allows. */
+    boolean exceeds(long bytes) {
+        return usedWindowBytes > bytes && (reading || inFlightBytes > bytes);
     }
 
     private long windowBytes() {
@@ -215,6 +223,7 @@ final class HistorySender {
         }
         History history = context.history;
         while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last()) && inFlightBytes < windowBytes()) {
+            usedWindowBytes = windowBytes();
             Batch next = history.cachedAfter(cursor);
             if (next == null) {
                 readFromLog();

@@ -20,6 +20,7 @@ final class LeaderReplication {
     private final TreeMap<PeerId, String> withheld = new TreeMap<>();
 
     private final FreshSnapshots freshSnapshots;
+    private final VoterWindows windows;
     private long heartbeatAt;
     private long heartbeats;
     private boolean heartbeatRequested;
@@ -29,6 +30,7 @@ final class LeaderReplication {
         this.followers = followers;
         observerSnapshots = new ObserverSnapshots(context, followers);
         freshSnapshots = new FreshSnapshots(context, followers);
+        windows = new VoterWindows(context, followers);
         heartbeatAt = context.protocolNanos;
     }
 
@@ -38,7 +40,7 @@ final class LeaderReplication {
         if (ack == null || session == followers.own()) {
             return;
         }
-        if (!freshSnapshots.delays(session, ack.range())) {
+        if (!windows.delays(session) && !freshSnapshots.delays(session, ack.range())) {
             admit(session, epoch);
         }
     }
@@ -126,6 +128,9 @@ final class LeaderReplication {
         heartbeatAt = due ? context.protocolNanos : heartbeatAt;
         heartbeats += extra || due ? 1 : 0;
         FollowerProgress admitted;
+        while ((admitted = windows.next()) != null) {
+            synchronise(admitted, epoch);
+        }
         while ((admitted = freshSnapshots.next()) != null) {
             admit(admitted, epoch);
         }
@@ -133,11 +138,11 @@ final class LeaderReplication {
             startSender(admitted, epoch);
         }
         boolean anyFailed = false;
-        long voterWindow = followers.voterWindowBytes();
+        windows.resize();
         for (FollowerProgress session : followers.all()) {
             if (session != followers.own()) {
                 boolean observer = followers.isObserver(session);
-                replicate(session, observer, voterWindow, established);
+                replicate(session, observer, established);
                 boolean beat = extra && !observer;
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
                     sendHeartbeat(session, epoch);
@@ -183,11 +188,10 @@ final class LeaderReplication {
                         context.diskWaitNanos()));
     }
 
-    private static void replicate(FollowerProgress session, boolean observer, long voterWindow, boolean established) {
+    private static void replicate(FollowerProgress session, boolean observer, boolean established) {
         HistorySender sender = session.sender;
         if (sender != null) {
             sender.setObserver(observer);
-            sender.setVoterWindow(voterWindow);
             sender.pump();
             if (established) {
                 sender.sendCommit();

@@ -18,7 +18,7 @@ final class LinkMonitor {
         return 2 * context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Sends the pings and deferred notifications if they are due, and returns the silent links. Called once per round. */
+    /** Sends the pings and deferred notifications if they are due, and returns the links to close. Called once per round. */
     List<Links.Link> ping(PeerRole role) {
         if (context.protocolNanos - pingAt < 0) {
             return List.of();
@@ -30,7 +30,7 @@ final class LinkMonitor {
             if (link.notificationDeferred) {
                 context.notifier.sendNow(link, role);
             }
-            if (context.protocolNanos - link.lastHeard > silenceMaxNanos()) {
+            if (context.protocolNanos - link.lastHeard > silenceMaxNanos() || link.closeReason != null) {
                 silent.add(link);
             }
         }
@@ -41,8 +41,14 @@ final class LinkMonitor {
         return context.links.all().isEmpty() ? Long.MAX_VALUE : pingAt - context.protocolNanos;
     }
 
-    void disconnect(Links.Link silent) {
+    /** Closes a link that {@link #ping} has returned, and returns the reason. */
+    String disconnect(Links.Link link) {
+        if (link.closeReason != null) {
+            context.effects.disconnect(link.peer, link.number, link.closeReason);
+            return link.closeReason;
+        }
         context.effects.mark(Mark.SILENT_LINK_BROKEN);
-        context.effects.disconnect(silent.peer, silent.number, "silent for " + silenceMaxNanos() / 1_000_000 + " ms");
+        context.effects.disconnect(link.peer, link.number, "silent for " + silenceMaxNanos() / 1_000_000 + " ms");
+        return "silent";
     }
 }

@@ -30,6 +30,10 @@ final class Links {
 
         long lastHeard;
 
+        /** Why {@link LinkMonitor} must close this link although it is not silent, or null. */
+        @Nullable
+        String closeReason;
+
         /** The payload limit that the other side requests. */
         int payloadRequest = PayloadLimit.UNKNOWN;
 

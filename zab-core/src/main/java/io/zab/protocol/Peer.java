@@ -112,9 +112,8 @@ public final class Peer {
         }
         context.feed.pump();
         context.history.trimCache(Zxid.min(context.feed.cursor(), role.cacheAfter()));
-        for (Links.Link silent : linkMonitor.ping(role)) {
-            linkMonitor.disconnect(silent);
-            linkDown(silent.peer, silent.number, "silent");
+        for (Links.Link link : linkMonitor.ping(role)) {
+            linkDown(link.peer, link.number, linkMonitor.disconnect(link));
         }
         reportReady();
         if (context.submissions.superseded() && role.role() != Role.STOPPED) {

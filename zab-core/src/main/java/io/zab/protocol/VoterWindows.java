@@ -1,0 +1,83 @@
+package io.zab.protocol;
+
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends the memory of absent voters to the windows of the others, and takes it back when a node needs it (rule O4). A
+ * window shrinks only as its follower acknowledges. Until then, new observers wait in their sessions and no window grows.
+ */
+final class VoterWindows {
+    private final PeerContext context;
+    private final Followers followers;
+    private final ArrayDeque<FollowerProgress> waiting = new ArrayDeque<>();
+    private long waitingSince;
+
+    /** Whether a follower has more in flight than its present window allows. */
+    private boolean exceeded;
+
+    VoterWindows(PeerContext context, Followers followers) {
+        this.context = context;
+        this.followers = followers;
+    }
+
+    /** Returns whether the session must wait for memory. {@link #next} then returns it later. */
+    boolean delays(FollowerProgress session) {
+        if (!followers.isObserver(session)) {
+            return false;
+        }
+        resize();
+        if (exceeded) {
+            waitingSince = waiting.isEmpty() ? context.protocolNanos : waitingSince;
+            waiting.addLast(session);
+        }
+        return exceeded;
+    }
+
+    /** Returns a waiting session whose memory has become free, or null. */
+    @Nullable
+    FollowerProgress next() {
+        if (waiting.isEmpty()) {
+            return null;
+        }
+        waiting.removeIf(session -> !followers.has(session));
+        resize();
+        return exceeded ? null : waiting.pollFirst();
+    }
+
+    /** Sets the windows for the voters and observers that exist. Called once per round, before records are sent. */
+    void resize() {
+        long lent = followers.voterWindowBytes();
+        exceeded = false;
+        for (FollowerProgress session : followers.all()) {
+            if (session.sender != null && session.sender.exceeds(windowOf(session, lent))) {
+                exceeded = true;
+                disconnectIfOverdue(session);
+            }
+        }
+        for (FollowerProgress session : followers.all()) {
+            if (session.sender != null) {
+                session.sender.setVoterWindow(windowOf(session, lent), !exceeded);
+            }
+        }
+    }
+
+    private long windowOf(FollowerProgress session, long lent) {
+        return followers.isObserver(session) ? context.settings.limits().followerWindowBytes() : lent;
+    }
+
+    /**
+     * One slow follower must not keep observers out (rule L10), unless the quorum depends on it. Only closing its link frees
+     * what the transport has queued.
+     */
+    private void disconnectIfOverdue(FollowerProgress session) {
+        Links.Link link = context.links.to(session.peer);
+        if (link != null
+                && !waiting.isEmpty()
+                && context.protocolNanos - waitingSince
+                        > context.settings.timings().linkTimeout().toNanos()
+                && session.match.isBefore(context.history.committed())) {
+            link.closeReason = "it lags, and an observer needs the memory of the records that it has not acknowledged";
+        }
+    }
+}
