@@ -29,7 +29,7 @@ public interface MetricsListener {
      */
     default void onProposal(long submittedNanos, @Nullable Throwable failure) {}
 
-    /** Called when this node is saturated, and delays an accepted proposal until earlier ones have been applied. */
+    /** Called when this node has a backlog, and delays an accepted proposal until earlier ones have been applied. */
     default void onProposalDelayed() {}
 
     /**

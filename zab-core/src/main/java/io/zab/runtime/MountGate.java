@@ -6,6 +6,7 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.Standing;
+import io.zab.runtime.request.ApplyPace;
 import io.zab.runtime.request.DelayedProposals;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
@@ -14,11 +15,13 @@ import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Permits;
 import io.zab.runtime.support.Throttle;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Holds proposals back until {@link Control} and the throttle let them pass. Confined to the protocol thread. */
 final class MountGate {
@@ -34,12 +37,21 @@ final class MountGate {
     private Standing standing = Standing.UNCHECKED;
     private long expiredAtNanos = System.nanoTime();
 
-    MountGate(NodeConfig config, Control control, Permits permits, StatusBoard board, NodeLog log) {
+    MountGate(
+            NodeConfig config,
+            Control control,
+            Permits permits,
+            LongSupplier meanApplyNanos,
+            StatusBoard board,
+            NodeLog log) {
+        Duration timeout = config.timeouts().followerTimeout();
         this.control = control;
         this.board = board;
         this.delayed = new DelayedProposals(
-                new Throttle(config.timeouts().followerTimeout(), System::nanoTime),
+                new Throttle(timeout, System::nanoTime),
                 permits::isThrottled,
+                // Only mounts have sessions, which may be those of other nodes.
+                config.mounts().isEmpty() ? null : new ApplyPace(timeout, meanApplyNanos, System::nanoTime),
                 log.metrics()::onDelayed);
     }
 

@@ -95,7 +95,6 @@ public final class NodeStarter {
     private final RoundRunner rounds;
     private final InflightProposals inflight;
     private final ControlDriver driver;
-    private final MountGate mounts;
     private final MountEvents mountEvents;
     private final ClusterIdWatch clusterIdWatch;
     private final PayloadLimitWatch payloadLimit;
@@ -126,7 +125,6 @@ public final class NodeStarter {
         this.driver = new ControlDriver(config, recovered, mailbox, permits, board, stop, log);
         int controlPermits = MountHost.CONTROL_PERMITS + driver.reservedPermits();
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
-        this.mounts = new MountGate(config, driver.control(), permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), stop, log);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
@@ -264,6 +262,8 @@ public final class NodeStarter {
         ReplicaChecks replicas = replicaChecks(context, applier, space);
         CheckRequests checks = new CheckRequests(context, replicas, callbacks);
         applyThread.attach(replicas);
+        MountGate mounts =
+                new MountGate(config, driver.control(), permits, applyThread.progress()::meanNanos, board, log);
         LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
         VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, driver.control());
         NodeEffects effects = new NodeEffects(
@@ -299,7 +299,7 @@ public final class NodeStarter {
             logThread.close();
         };
         ProtocolThread protocol =
-                protocolThread(peer, effects, endpoint, callbacks, applyThread.progress(), checks, closeOthers);
+                protocolThread(peer, mounts, effects, endpoint, callbacks, applyThread.progress(), checks, closeOthers);
         NodeThreads threads = new NodeThreads(
                 protocol, logThread, applyThread, own, callbacks, snapshots, backups, checks, stop, log);
         RequestAdmission admission = new RequestAdmission(mailbox, permits, shedder, stop, exceptions, threads, config);
@@ -361,6 +361,7 @@ public final class NodeStarter {
 
     private ProtocolThread protocolThread(
             Peer peer,
+            MountGate mounts,
             NodeEffects effects,
             Endpoint endpoint,
             Callbacks callbacks,

@@ -70,7 +70,7 @@ public final class ApplyProgress {
     }
 
     /** Returns the mean duration of the recent transactions. */
-    long meanNanos() {
+    public long meanNanos() {
         return meanNanos.get();
     }
 }

@@ -6,23 +6,29 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a saturated node's surplus proposals from the peer, so that lease renewals and {@link Lane#URGENT} commands do
- * not queue behind them. All other proposals reach the peer in submission order. Each holds a permit, which bounds both
+ * Keeps the surplus proposals of a saturated or slow node from the peer, so that lease renewals and {@link Lane#URGENT}
+ * commands do not queue behind them.
+ * All other proposals reach the peer in submission order. Each holds a permit, which bounds both
  * queues. Confined to the protocol thread.
  */
 public final class DelayedProposals {
     private final Throttle throttle;
     private final BooleanSupplier saturated;
+    private final @Nullable ApplyPace pace;
     private final Runnable onDelayed;
     private final ArrayDeque<PendingProposal> delayed = new ArrayDeque<>();
-    /** What the peer has received since the node became saturated, from the oldest proposal without an outcome. */
+    /** What the peer has received while a limit applied, from the oldest proposal without an outcome. */
     private final ArrayDeque<PendingProposal> running = new ArrayDeque<>();
 
     private long runningBytes;
 
-    public DelayedProposals(Throttle throttle, BooleanSupplier saturated, Runnable onDelayed) {
+    /** {@code throttle} limits the proposals while the node is {@code saturated}, and {@code pace}, unless null, always. */
+    public DelayedProposals(
+            Throttle throttle, BooleanSupplier saturated, @Nullable ApplyPace pace, Runnable onDelayed) {
+        this.pace = pace;
         this.throttle = throttle;
         this.saturated = saturated;
         this.onDelayed = onDelayed;
@@ -30,6 +36,7 @@ public final class DelayedProposals {
 
     /** Returns whether the peer may have the proposal now. Otherwise {@link #release} passes it on later. */
     public boolean admit(PendingProposal proposal) {
+        forgetDecided();
         if (proposal.isUrgent() || (delayed.isEmpty() && tryStart(proposal))) {
             return true;
         }
@@ -40,13 +47,20 @@ public final class DelayedProposals {
 
     /** Passes on the proposals for which there is capacity now. */
     public void release(Consumer<PendingProposal> peer) {
+        forgetDecided();
+        while (!delayed.isEmpty() && tryStart(delayed.getFirst())) {
+            peer.accept(delayed.removeFirst());
+        }
+    }
+
+    private void forgetDecided() {
         int before = running.size();
         while (!running.isEmpty() && running.getFirst().isDecided()) {
             runningBytes -= running.removeFirst().size();
         }
         throttle.onCompleted(before - running.size(), running.size());
-        while (!delayed.isEmpty() && tryStart(delayed.getFirst())) {
-            peer.accept(delayed.removeFirst());
+        if (pace != null) {
+            pace.onCompleted(before - running.size());
         }
     }
 
@@ -57,10 +71,10 @@ public final class DelayedProposals {
             if (!throttle.isActive() && Throttle.exceedsMinimum(count, runningBytes)) {
                 throttle.onRefused(count, count, runningBytes);
             }
-        } else if (!throttle.isActive()) {
+        } else if (pace == null && !throttle.isActive()) {
             return true;
         }
-        if (throttle.refuses(count, count, runningBytes)) {
+        if (throttle.refuses(count, count, runningBytes) || (pace != null && !pace.admits(count))) {
             return false;
         }
         running.add(proposal);

@@ -15,8 +15,18 @@ class DelayedProposalsTest {
     private int counted;
     private final List<PendingProposal> submitted = new ArrayList<>();
     private final List<PendingProposal> atPeer = new ArrayList<>();
-    private final DelayedProposals delayed = new DelayedProposals(
-            new Throttle(Duration.ofSeconds(1), () -> millis * 1_000_000), () -> saturated, () -> counted++);
+    private DelayedProposals delayed = create(null);
+
+    private DelayedProposals create(ApplyPace pace) {
+        return new DelayedProposals(
+                new Throttle(Duration.ofSeconds(1), () -> millis * 1_000_000), () -> saturated, pace, () -> counted++);
+    }
+
+    /** Makes this a node with mounts that has not overflowed. */
+    private void applyEachIn(long micros) {
+        saturated = false;
+        delayed = create(new ApplyPace(Duration.ofSeconds(1), () -> micros * 1_000, () -> millis * 1_000_000));
+    }
 
     private void submit(int count, Lane lane) {
         for (int i = 0; i < count; i++) {
@@ -36,7 +46,43 @@ class DelayedProposalsTest {
     }
 
     @Test
-    void nodeThatHasNotOverflowedDelaysNothing() {
+    void slowNodePassesOnItsFirstBatchInOrderAndAQuarterOfATimeoutAtATime() {
+        applyEachIn(500);
+        submit(5_000, Lane.DEFAULT);
+        assertThat(atPeer).hasSize(256);
+
+        while (!delayed.isEmpty()) {
+            int before = atPeer.size();
+            completeAfter(250);
+            assertThat(atPeer.size() - before).isBetween(1, 500);
+        }
+        assertThat(atPeer).isEqualTo(submitted);
+    }
+
+    @Test
+    void fastNodeWithADistantLeaderPassesOnAFullBatchAfterThreeRoundTrips() {
+        applyEachIn(5);
+        submit(16_384, Lane.DEFAULT);
+        for (int trip = 0; trip < 3; trip++) {
+            completeAfter(300);
+        }
+        assertThat(atPeer).isEqualTo(submitted);
+    }
+
+    @Test
+    void batchAfterAPauseStartsWithASmallWindowAlthoughEarlierCommandsWereCheap() {
+        applyEachIn(5);
+        submit(1_000, Lane.DEFAULT);
+        completeAfter(10);
+        completeAfter(1_000);
+
+        submit(1_000, Lane.DEFAULT);
+
+        assertThat(atPeer).hasSize(1_256);
+    }
+
+    @Test
+    void nodeWithoutMountsThatHasNotOverflowedDelaysNothing() {
         saturated = false;
         submit(5_000, Lane.DEFAULT);
         assertThat(atPeer).hasSize(5_000);

@@ -21,11 +21,11 @@ final class Bystander {
     final Engine zab;
 
     private final LoadRun run;
-    private CompletableFuture<Hold> hold;
+    private final CompletableFuture<Hold> hold;
     private CompletableFuture<Hold> probe;
     private long probedAt;
     private long ranAt;
-    private long excusedUntil;
+    private long queuedUntil;
     private boolean expectsWrites = true;
 
     Bystander(LoadRun run, Engine zab) {
@@ -52,9 +52,9 @@ final class Bystander {
         });
     }
 
-    /** Checks nothing for this time, and takes a lost lock again. */
-    void excuse(long nanos) {
-        excusedUntil = run.now() + nanos;
+    /** Lets its requests wait this long behind its own node's writes, and two seconds for their turn. None may fail. */
+    void queuesFor(long nanos) {
+        queuedUntil = run.now() + nanos + 2 * SECOND;
     }
 
     /** Checks only the hold from now on, because no quorum can write. */
@@ -73,18 +73,16 @@ final class Bystander {
     }
 
     private void check() {
-        if (run.now() < excusedUntil) {
-            hold = isLost(hold) ? zab.lock("held").acquire() : hold;
-            ranAt = run.now();
-            probedAt = run.now();
-        } else {
-            run.check(!isLost(hold), "KeepsItsHold", "the bystander lost its lock");
-        }
+        run.check(!isLost(hold), "KeepsItsHold", "the bystander lost its lock");
         if (expectsWrites) {
-            run.check(run.now() - ranAt < JOB_GAP_NANOS, "RunsItsJob", "the bystander's job did not run for 4 s");
-            boolean failed = probe.isCompletedExceptionally() && run.now() >= excusedUntil;
+            boolean queued = run.now() < queuedUntil;
             run.check(
-                    !failed && (probe.isDone() || run.now() - probedAt < GRANT_NANOS),
+                    queued || run.now() - ranAt < JOB_GAP_NANOS,
+                    "RunsItsJob",
+                    "the bystander's job did not run for 4 s");
+            run.check(
+                    !probe.isCompletedExceptionally()
+                            && (probe.isDone() || queued || run.now() - probedAt < GRANT_NANOS),
                     "GetsAFreeLock",
                     "the bystander did not get a free lock within 3 s");
             if (probe.isDone()) {

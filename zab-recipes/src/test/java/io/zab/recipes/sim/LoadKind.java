@@ -22,13 +22,17 @@ import java.util.stream.IntStream;
 
 /** What goes on beside a {@link Bystander}. The seed chooses the sizes, the times and the nodes. */
 enum LoadKind {
-    /** The bystander's own node writes small records until it is refused, backs off and repeats that. */
+    /** The bystander's node or another one writes small records until it is refused, backs off and repeats that. */
     IMPORT(16) {
         @Override
         void start(LoadRun run) {
             LoadNode node = run.anyNode();
-            // The node accepts its whole limit at first, and keeps the order. The bystander waits behind that queue.
-            new Bystander(run, node.recipes.engine()).excuse(10 * SECOND);
+            LoadNode own = run.random.nextBoolean() ? node : run.anyNode();
+            Bystander bystander = new Bystander(run, own.recipes.engine());
+            if (own == node) {
+                // The node accepts its whole limit until the backlog has stood for a second, and keeps the order.
+                bystander.queuesFor(2 * SECOND + LoadNode.REQUESTS_MAX * LoadNode.COMMAND_NANOS);
+            }
             long backOff = run.random.nextLong(5, 90) * MILLISECOND;
             run.after(
                     SECOND,

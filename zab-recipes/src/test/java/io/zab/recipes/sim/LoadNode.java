@@ -11,7 +11,11 @@ import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.process.RecipeHost;
+import io.zab.runtime.request.ApplyPace;
+import io.zab.runtime.request.DelayedProposals;
+import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.support.Permits;
+import io.zab.runtime.support.Throttle;
 import io.zab.testkit.sim.ProcessClient;
 import io.zab.testkit.sim.ProcessHost;
 import java.io.DataInputStream;
@@ -19,14 +23,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A server in a {@link LoadRun}. Its apply thread pays for each command and for each byte that a client is sent. */
 final class LoadNode implements ProcessClient, RecipeHost {
     static final int REQUESTS_MAX = 8192;
 
     private static final Timeouts TIMEOUTS = Timeouts.defaults();
-    private static final long COMMAND_NANOS = 500_000;
+    static final long COMMAND_NANOS = 500_000;
     private static final long SENT_BYTE_NANOS = 50 * LoadRun.SCALE;
 
     RecipeNode recipes;
@@ -35,6 +42,8 @@ final class LoadNode implements ProcessClient, RecipeHost {
     private final LoadRun run;
     private ProcessHost host;
     private Permits permits;
+    private DelayedProposals delayed;
+    private final Map<PendingProposal, Runnable> unsent = new HashMap<>();
     private Object lastResult;
     private long polls;
 
@@ -50,6 +59,11 @@ final class LoadNode implements ProcessClient, RecipeHost {
     public void start(ProcessHost started) {
         host = started;
         permits = new Permits(REQUESTS_MAX, (64 << 20) / LoadRun.SCALE, TIMEOUTS.followerTimeout(), host::clock);
+        delayed = new DelayedProposals(
+                new Throttle(TIMEOUTS.followerTimeout(), host::clock),
+                permits::isThrottled,
+                new ApplyPace(TIMEOUTS.followerTimeout(), () -> COMMAND_NANOS, host::clock),
+                () -> {});
         recipes = new RecipeNode(this);
         Duration lease = TIMEOUTS.followerTimeout().multipliedBy(3);
         recipes.process()
@@ -72,8 +86,37 @@ final class LoadNode implements ProcessClient, RecipeHost {
         byte[] record = new byte[bytes];
         Arrays.fill(record, (byte) -1);
         Runnable release = () -> permits.release(1, bytes, 0);
-        host.propose(record, 60 * LoadRun.SECOND, release, outcome -> release.run());
+        submit(record, MountHost.Lane.DEFAULT, 60 * LoadRun.SECOND, release, outcome -> release.run());
         return true;
+    }
+
+    /** Passes a proposal to the peer, at once or when the node no longer delays it. */
+    private void submit(
+            byte[] record, MountHost.Lane lane, long waitNanos, Runnable applied, Consumer<Outcome> failed) {
+        PendingProposal proposal = new PendingProposal(record, NEVER, 0);
+        proposal.useLane(lane);
+        Runnable decide = () -> {
+            proposal.decide(null);
+            if (!delayed.isEmpty()) {
+                host.after(0, () -> delayed.release(next -> unsent.remove(next).run()));
+            }
+        };
+        Runnable send = () -> host.propose(
+                record,
+                waitNanos,
+                () -> {
+                    decide.run();
+                    applied.run();
+                },
+                outcome -> {
+                    decide.run();
+                    failed.accept(outcome);
+                });
+        if (delayed.admit(proposal)) {
+            send.run();
+        } else {
+            unsent.put(proposal, send);
+        }
     }
 
     void onSent(long bytes) {
@@ -135,8 +178,9 @@ final class LoadNode implements ProcessClient, RecipeHost {
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
-        host.propose(
+        submit(
                 record,
+                lane,
                 deadline.toNanos(),
                 () -> locked(() -> completion.complete(lastResult, null)),
                 outcome -> post(() -> completion.complete(null, SimNode.exception(outcome))));
