@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A looking peer follows a connected leader whose epoch is above its accepted epoch, unless it has just left that
- * leader. The quorum may need it. A dial-only observer waits until the leader is established.
+ * leader. The quorum may need it. A dial-only observer and an empty join-only peer wait until the leader
+ * is established (rules O2 and B11.2).
  */
 final class FollowsAnnouncedLeader extends PeerInvariant {
 
@@ -33,12 +34,13 @@ final class FollowsAnnouncedLeader extends PeerInvariant {
         if (!state.period.isElecting) {
             return;
         }
+        boolean joinsDiscovery = state.settings.listens() && !state.mustAbstain();
         for (Link link : state.links) {
             Message.Notify notification = link.latest;
             if (notification != null
                     && link.peer.equals(notification.leader())
                     && notification.epoch() > state.log.promise().epoch()
-                    && (state.settings.listens() || notification.state() == PeerState.LEADING_ESTABLISHED)
+                    && (joinsDiscovery || notification.state() == PeerState.LEADING_ESTABLISHED)
                     && state.isTwoWay(link)
                     && !hasJustLeft(link.peer)) {
                 throw broken("does not follow %s, which leads epoch %d", link, notification.epoch());

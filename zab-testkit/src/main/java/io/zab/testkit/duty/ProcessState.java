@@ -68,6 +68,11 @@ final class ProcessState {
                 : newest.voters().keySet();
     }
 
+    /** Whether this peer is empty, and join-only or pinned (rule B11.2). */
+    boolean mustAbstain() {
+        return (settings.identity().joinOnly() || settings.identity().pinned() != null) && log.configuration() == null;
+    }
+
     /** Whether this peer and {@code others} are a majority of the {@link #voters}. */
     boolean isMajority(Stream<PeerId> others) {
         return isMajority(others, voters());

@@ -33,6 +33,7 @@ public final class WatchedPeer {
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
                 new FollowsAnnouncedLeader(state),
+                new JoinOnlyPeerAbstains(state),
                 new StalledPeerDoesNotLead(state),
                 new EnforcesTimeouts(state),
                 new ExtendsTimeouts(state),

@@ -3,14 +3,16 @@ package io.zab.testkit.sim;
 import io.zab.PeerId;
 import io.zab.message.BootId;
 import io.zab.message.Recovered;
+import io.zab.protocol.IdentitySettings;
 import io.zab.protocol.PeerSettings;
 import io.zab.testkit.model.Model;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** The id, peer list and feature level that the next process of each machine starts with. */
+/** The id, peer list, feature level and join-only setting that the next process of each machine starts with. */
 final class Deployment {
     private final Options options;
     private final Layout layout;
@@ -62,7 +64,15 @@ final class Deployment {
                 Long.BYTES + options.payloadMax + (payloadLimitsDiffer ? ++starts + payloadLimits.nextInt(4) : 0),
                 options.timings,
                 options.limits,
-                levels[machine]);
+                levels[machine],
+                new IdentitySettings(isJoinOnly(machine), null, Duration.ZERO));
+    }
+
+    /** A founder must take part in the bootstrap, so it becomes join-only afterwards. */
+    private boolean isJoinOnly(int machine) {
+        return options.membership
+                && options.seed % 3 == 0
+                && (machine > layout.founders() || model.committed().sealed());
     }
 
     /** Puts all listening peers into every list. That requires level 2. */
