@@ -30,7 +30,9 @@ final class Choice {
         /** Peer a follows b, regardless of the votes. */
         FOLLOW,
         /** Leader a is asked to transfer leadership to b. */
-        TRANSFER
+        TRANSFER,
+        /** Leader a is asked to add the voters with the bits b, and to remove those with the bits n. Only start states do that. */
+        CHANGE
     }
 
     private static final Kind[] KINDS = Kind.values();

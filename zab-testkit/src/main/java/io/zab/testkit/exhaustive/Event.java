@@ -9,6 +9,8 @@ import io.zab.message.Batch;
 import io.zab.message.Message;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.Model;
@@ -148,6 +150,21 @@ sealed interface Event {
         @Override
         public void tell(Model model, ModelPeer peer) {
             model.listeners().readDone(peer, read, seen);
+        }
+    }
+
+    record ChangeAsked(ChangeRequest request) implements Event {
+        @Override
+        public void tell(Model model, ModelPeer peer) {
+            model.voterSets().request(peer, request.added(), request.removed());
+        }
+    }
+
+    /** The outcome of a path's only voter change. */
+    record Changed(ChangeOutcome outcome) implements Event {
+        @Override
+        public void tell(Model model, ModelPeer peer) {
+            model.voterSets().finished(model.voterSets().requests().get(0), outcome);
         }
     }
 

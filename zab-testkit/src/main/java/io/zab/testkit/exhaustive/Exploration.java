@@ -63,7 +63,7 @@ public record Exploration(
      * @throws IllegalArgumentException if there is no such start state
      */
     public static Exploration of(String start, Bounds bounds) {
-        TransitionSystem world = new TransitionSystem(StartState.SIZE);
+        TransitionSystem world = new TransitionSystem(StartState.valueOf(start).cluster());
         PathBuilder path;
         try {
             path = StartState.valueOf(start).lead(world);
@@ -108,7 +108,7 @@ public record Exploration(
                 world.checker().count(),
                 found == null ? null : found.violation(),
                 found == null ? 0 : found.choices().size() - found.start(),
-                found == null ? "" : TraceFormatter.of(StartState.SIZE, found.choices(), found.start()));
+                found == null ? "" : TraceFormatter.of(world.cluster(), found.choices(), found.start()));
     }
 
     /** Returns a one-line summary. */
@@ -116,7 +116,7 @@ public record Exploration(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%-11s depth %2d, %d deviations: %,9d states, %,9d transitions; %,d peer states, %,d model states",
+                "%-12s depth %2d, %d deviations: %,9d states, %,9d transitions; %,d peer states, %,d model states",
                 start,
                 depth,
                 deviations,

@@ -37,6 +37,9 @@ sealed interface Input {
 
     record Transfer(PeerId target) implements Input {}
 
+    /** A request to change the voters. Each set has one {@linkplain Cluster#bit bit} for a peer. */
+    record Change(int added, int removed) implements Input {}
+
     /** The peer follows {@code leader}, or tries to lead if that is null, regardless of the votes. */
     record Coup(@Nullable PeerId leader) implements Input {}
 }

@@ -32,8 +32,8 @@ final class InvariantChecker {
     }
 
     /** Creates the initial model state and returns its number. */
-    int begin(int size) {
-        Model model = new Model(size, Predicates.withoutRollBacks());
+    int begin(Cluster cluster) {
+        Model model = new Model(cluster.size(), cluster.founders(), Predicates.withoutRollBacks());
         numbers.putIfAbsent(hash(model), modelStates.size());
         return modelStates.add(model);
     }

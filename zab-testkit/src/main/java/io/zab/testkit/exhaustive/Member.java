@@ -13,6 +13,8 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
@@ -27,6 +29,7 @@ import io.zab.testkit.predicate.Predicates;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +68,20 @@ final class Member implements Effects, Applier.Sink {
 
     private record TransferTo(PeerId target) implements TransferRequest {}
 
+    private record OneChange(SortedSet<PeerId> added, SortedSet<PeerId> removed) implements ChangeRequest {
+        @Override
+        public boolean settingsUpdated() {
+            return true;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return TransitionSystem.NEVER;
+        }
+    }
+
     private final int id;
-    private final int size;
+    private final Cluster cluster;
     /** Whether pings are sent as real messages. Otherwise both ends of a link hear each other while it is up. */
     private boolean pings;
 
@@ -93,9 +108,9 @@ final class Member implements Effects, Applier.Sink {
     private ArrayList<Sending> sent = new ArrayList<>();
     private ArrayList<PeerId> broken = new ArrayList<>();
 
-    Member(int id, int size) {
+    Member(int id, Cluster cluster) {
         this.id = id;
-        this.size = size;
+        this.cluster = cluster;
         this.log = new ValueLog(TransitionSystem.storage(id, directories));
     }
 
@@ -179,7 +194,7 @@ final class Member implements Effects, Applier.Sink {
         requests = 0;
         reads = 0;
         var recovered = log.recovered();
-        var settings = TransitionSystem.settings(id, size, incarnation);
+        var settings = TransitionSystem.settings(id, cluster, incarnation);
         events.add(new Event.Opened(recovered, log.content()));
         opening = Opening.of(recovered, settings.boot());
         applier = new Applier(settings.self(), settings.boot(), null);
@@ -205,7 +220,12 @@ final class Member implements Effects, Applier.Sink {
             peer().message(deliver.from(), deliver.link(), deliver.message());
         } else if (input instanceof Input.LinkUp up) {
             links.put(up.peer(), up.link());
-            peer().linkUp(up.peer(), up.link(), up.theirs());
+            peer().linkUp(
+                            up.peer(),
+                            up.link(),
+                            up.theirs(),
+                            cluster.level(),
+                            cluster.listedBy(up.peer().value()));
         } else if (input instanceof Input.LinkDown down) {
             links.remove(down.peer());
             peer().linkDown(down.peer(), down.link(), "broken");
@@ -224,6 +244,10 @@ final class Member implements Effects, Applier.Sink {
             peer().barrier(read);
         } else if (input instanceof Input.Transfer transfer) {
             peer().transfer(new TransferTo(transfer.target()));
+        } else if (input instanceof Input.Change change) {
+            OneChange request = new OneChange(Cluster.peers(change.added()), Cluster.peers(change.removed()));
+            events.add(new Event.ChangeAsked(request));
+            peer().change(request);
         } else if (input instanceof Input.Coup forceLeader) {
             if (forceLeader.leader() == null) {
                 peer().declareCandidate();
@@ -358,6 +382,11 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void transferred(TransferRequest transfer, @Nullable String reason) {}
+
+    @Override
+    public void changed(ChangeRequest request, ChangeOutcome outcome) {
+        events.add(new Event.Changed(outcome));
+    }
 
     @Override
     public void barrierReached(ReadRequest barrier, Zxid point) {

@@ -126,6 +126,62 @@ enum StartState {
                     .allow(Budget.SUBMIT, 1)
                     .allow(Budget.BREAK, 1);
         }
+    },
+    EARLY_COMMIT(
+            6,
+            2,
+            "a follower has committed its request before the leader has; allows a read, a crash and a link break") {
+        @Override
+        PathBuilder lead(TransitionSystem world) {
+            PathBuilder path = new PathBuilder(world).allUp().settle();
+            int leader = path.leader();
+            int one = leader == 1 ? 2 : 1;
+            return path.allow(Budget.SUBMIT, 1)
+                    .take(Choice.Kind.SUBMIT, one, 0, 0)
+                    .deliverAll(one, leader)
+                    .take(Choice.Kind.SYNC, leader, 0, 0)
+                    .deliverAll(leader, one)
+                    .take(Choice.Kind.SYNC, one, 0, 0)
+                    .deliverAll(leader, other(leader, one))
+                    .allow(Budget.READ, 1)
+                    .allow(Budget.CRASH, 1)
+                    .allow(Budget.BREAK, 1);
+        }
+    },
+    GROWING(7, 2, "a sole voter is asked to add its two observers; allows a request, a crash and a link break") {
+        @Override
+        Cluster cluster() {
+            return new Cluster(SIZE, 1);
+        }
+
+        @Override
+        PathBuilder lead(TransitionSystem world) {
+            return new PathBuilder(world)
+                    .settle()
+                    .take(Choice.Kind.CHANGE, 1, Cluster.bit(2) | Cluster.bit(3), 0)
+                    .allow(Budget.SUBMIT, 1)
+                    .allow(Budget.CRASH, 1)
+                    .allow(Budget.BREAK, 1);
+        }
+    },
+    REPLACING(
+            7,
+            2,
+            "the leader of two voters is asked to replace itself with an observer;"
+                    + " allows a request, a crash and a link break") {
+        @Override
+        Cluster cluster() {
+            return new Cluster(SIZE, 2);
+        }
+
+        @Override
+        PathBuilder lead(TransitionSystem world) {
+            PathBuilder path = new PathBuilder(world).settle();
+            return path.take(Choice.Kind.CHANGE, path.leader(), Cluster.bit(3), Cluster.bit(path.leader()))
+                    .allow(Budget.SUBMIT, 1)
+                    .allow(Budget.CRASH, 1)
+                    .allow(Budget.BREAK, 1);
+        }
     };
 
     /** The cluster size. */
@@ -143,6 +199,10 @@ enum StartState {
 
     Exploration.Bounds bounds() {
         return new Exploration.Bounds(depth, deviations, Long.MAX_VALUE);
+    }
+
+    Cluster cluster() {
+        return new Cluster(SIZE, SIZE);
     }
 
     String description() {

@@ -21,8 +21,8 @@ final class TraceFormatter {
      *
      * @param from the first choice to print; earlier ones lead to the start state
      */
-    static String of(int size, List<Integer> choices, int from) {
-        TraceFormatter formatter = new TraceFormatter(new TransitionSystem(size));
+    static String of(Cluster cluster, List<Integer> choices, int from) {
+        TraceFormatter formatter = new TraceFormatter(new TransitionSystem(cluster));
         for (int i = 0; i < choices.size(); i++) {
             formatter.take(choices.get(i), i - from + 1);
         }
@@ -78,6 +78,8 @@ final class TraceFormatter {
             case CANDIDATE -> a + " declares itself a candidate";
             case FOLLOW -> a + " declares that it follows " + b;
             case TRANSFER -> a + " is asked to transfer leadership to " + b;
+            case CHANGE ->
+                a + " is asked to add " + Cluster.peers(b) + " and remove " + Cluster.peers(Choice.n(choice));
         };
     }
 

@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 
@@ -45,6 +43,7 @@ final class TransitionSystem {
             Duration.ofSeconds(1),
             Duration.ofMillis(300));
 
+    private final Cluster cluster;
     private final int size;
     private final StateLayout at;
     private final Messages messages = new Messages();
@@ -54,15 +53,17 @@ final class TransitionSystem {
     private final Map<Opening, Integer> openings = new HashMap<>();
 
     TransitionSystem(int size) {
-        this(size, KEPT);
+        this(new Cluster(size, size));
     }
 
-    /**
-     * @param size the number of peers
-     * @param kept how many peer states and model states to cache; others are rebuilt on demand
-     */
-    TransitionSystem(int size, int kept) {
-        this.size = size;
+    TransitionSystem(Cluster cluster) {
+        this(cluster, KEPT);
+    }
+
+    /** Caches {@code kept} peer states and model states, and rebuilds others on demand. */
+    TransitionSystem(Cluster cluster, int kept) {
+        this.cluster = cluster;
+        this.size = cluster.size();
         this.at = new StateLayout(size);
         ClassLayouts shapes = new ClassLayouts();
         this.members = new Members(shapes, messages, kept);
@@ -77,13 +78,20 @@ final class TransitionSystem {
         return new BootId(new UUID(8, id * 100L + incarnation));
     }
 
-    static PeerSettings settings(int id, int size, int incarnation) {
-        SortedSet<PeerId> voters = new TreeSet<>();
-        for (int voter = 1; voter <= size; voter++) {
-            voters.add(PeerId.of(voter));
-        }
+    static PeerSettings settings(int id, Cluster cluster, int incarnation) {
         return new PeerSettings(
-                PeerId.of(id), voters, 0, boot(id, incarnation), 1 << 10, TIMINGS, PeerSettings.Limits.defaults());
+                PeerId.of(id),
+                cluster.listedBy(id),
+                0,
+                boot(id, incarnation),
+                1 << 10,
+                TIMINGS,
+                PeerSettings.Limits.defaults(),
+                cluster.level());
+    }
+
+    Cluster cluster() {
+        return cluster;
     }
 
     int size() {
@@ -110,9 +118,9 @@ final class TransitionSystem {
     int[] initial() {
         int[] state = new int[at.length()];
         for (int id = 1; id <= size; id++) {
-            state[at.member(id)] = members.begin(new Member(id, size));
+            state[at.member(id)] = members.begin(new Member(id, cluster));
         }
-        state[at.modelState()] = checker.begin(size);
+        state[at.modelState()] = checker.begin(cluster);
         return state;
     }
 
@@ -249,6 +257,7 @@ final class TransitionSystem {
             case CANDIDATE -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(null));
             case FOLLOW -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(other));
             case TRANSFER -> step(spend(state, Budget.TRANSFER), a, choice, new Input.Transfer(other));
+            case CHANGE -> step(state, a, choice, new Input.Change(b, Choice.n(choice)));
         }
         return state;
     }

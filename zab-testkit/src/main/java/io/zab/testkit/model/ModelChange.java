@@ -1,6 +1,7 @@
 package io.zab.testkit.model;
 
 import io.zab.PeerId;
+import io.zab.protocol.ChangeOutcome;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,7 +24,14 @@ public record ModelChange(
     public enum Result {
         APPLIED,
         NOT_APPLIED,
-        UNKNOWN
+        UNKNOWN;
+
+        /** Returns the result that a peer's outcome stands for. */
+        public static Result of(ChangeOutcome outcome) {
+            return outcome instanceof ChangeOutcome.Applied
+                    ? APPLIED
+                    : outcome instanceof ChangeOutcome.NotApplied ? NOT_APPLIED : UNKNOWN;
+        }
     }
 
     /** Returns the voters that this change makes of {@code voters}. */

@@ -1,6 +1,7 @@
 package io.zab.testkit.model;
 
 import io.zab.PeerId;
+import io.zab.protocol.ChangeOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -71,6 +72,15 @@ public final class VoterSets {
     /** Records that a request has an outcome, or that it will not be submitted after all. */
     public void finished(ModelChange change) {
         requests.remove(change);
+    }
+
+    /** Records the outcome that a peer reports, and has the invariants check it. */
+    public void finished(ModelChange change, ChangeOutcome outcome) {
+        finished(change);
+        Set<PeerId> voters = outcome instanceof ChangeOutcome.Applied applied
+                ? applied.members().voters()
+                : Set.of();
+        model.listeners().changed(change, ModelChange.Result.of(outcome), voters);
     }
 
     void crashed(ModelPeer peer) {

@@ -6,9 +6,7 @@ import io.zab.protocol.ChangeRequest;
 import io.zab.testkit.model.ModelChange;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
@@ -82,17 +80,12 @@ public final class SimChanges {
         if (!open.remove(request)) {
             throw new Violation("L2", "core", process.model() + " completed " + request.change + " twice");
         }
-        ModelChange.Result result = outcome instanceof ChangeOutcome.Applied
-                ? ModelChange.Result.APPLIED
-                : outcome instanceof ChangeOutcome.NotApplied
-                        ? ModelChange.Result.NOT_APPLIED
-                        : ModelChange.Result.UNKNOWN;
-        Set<PeerId> voters = outcome instanceof ChangeOutcome.Applied applied
-                ? applied.members().voters()
-                : Collections.emptySet();
-        environment.note(process.id(), "CHANGED", request.change + " " + outcome, result.ordinal());
-        environment.model().voterSets().finished(request.change);
-        environment.model().listeners().changed(request.change, result, voters);
+        environment.note(
+                process.id(),
+                "CHANGED",
+                request.change + " " + outcome,
+                ModelChange.Result.of(outcome).ordinal());
+        environment.model().voterSets().finished(request.change, outcome);
         request.caller.accept(outcome);
     }
 }

@@ -72,7 +72,7 @@ class CopierTest {
         List<Integer> choices =
                 new PathBuilder(new TransitionSystem(3)).allUp().settle().choices();
         TransitionSystem all = new TransitionSystem(3);
-        TransitionSystem few = new TransitionSystem(3, 1);
+        TransitionSystem few = new TransitionSystem(new Cluster(3, 3), 1);
         int[] state = all.initial();
         int[] same = few.initial();
         for (int choice : choices) {
