@@ -1504,6 +1504,7 @@ components:
         budget: {type: integer}
         limit: {type: integer}
         limitingVoter: {type: [integer, 'null']}
+        store: {type: integer}
     Name:
       type: object
       properties:

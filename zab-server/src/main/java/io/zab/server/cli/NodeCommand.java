@@ -152,7 +152,7 @@ class NodeCommand extends ServingCommand {
             runtime.listen(address, security);
             KvStore store = new KvStore();
             HeapMonitor heap = RecipeNode.of(zab).heap();
-            heap.shareWithStore(store::stateBytes);
+            heap.shareWithStore(store::stateBytes, store::keyCount);
             KvLimit limit = new KvLimit(store, heap::storeLimit);
             NodeEvents events = events(values.integer(Key.ID).orElse(null));
             ZabNodeBuilder builder =

@@ -44,6 +44,11 @@ public final class KvStore implements StateMachine, ServerStore, SizedState {
         return state.bytes();
     }
 
+    /** Returns the number of keys, without waiting for a restore. Any thread. */
+    public long keyCount() {
+        return state.entries();
+    }
+
     @Override
     public byte[] apply(Transaction transaction) {
         Zxid now = transaction.zxid();

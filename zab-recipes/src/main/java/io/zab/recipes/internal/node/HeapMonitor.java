@@ -40,6 +40,7 @@ public final class HeapMonitor implements StateListener {
     private final HeapCapacity capacity;
     private final HeapReports reports;
     private volatile LongSupplier storeBytes = () -> 0;
+    private volatile @Nullable LongSupplier storeKeys;
     private volatile long footprint;
     private volatile long budgetBytes = Limits.TOTAL_BYTES;
     private volatile long votersCapacity = Budget.BYTES_MAX;
@@ -72,6 +73,25 @@ public final class HeapMonitor implements StateListener {
     /** Counts the server's key-value store against the heap. The supplier must not block. Any thread. */
     public void shareWithStore(LongSupplier bytes) {
         storeBytes = bytes;
+    }
+
+    /** Also lists the store as a user of the memory, with its number of keys. */
+    public void shareWithStore(LongSupplier bytes, LongSupplier keys) {
+        shareWithStore(bytes);
+        storeKeys = keys;
+    }
+
+    /** Returns the size of the store. A node without one has only the rounded report of the smallest voter. */
+    public long storeBytes() {
+        return storeKeys == null
+                ? process.callLocked(() -> state.budget().smallestHeap().storeBytes())
+                : storeBytes.getAsLong();
+    }
+
+    /** Returns the number of the store's keys, or 0 on a node without a store. Any thread. */
+    public long storeKeys() {
+        LongSupplier keys = storeKeys;
+        return keys == null ? 0 : keys.getAsLong();
     }
 
     /** Returns the size of the store that this node and every voter can hold beside the recipes. Any thread. */

@@ -39,7 +39,8 @@ public final class Budgets {
     }
 
     /** The caller holds the monitor. */
-    static Map<String, @Nullable Object> describe(ReplicatedState state) {
+    static Map<String, @Nullable Object> describe(RecipeNode node) {
+        ReplicatedState state = node.state();
         Budget budget = state.budget();
         List<Object> quotas = new ArrayList<>();
         budget.quotas()
@@ -54,6 +55,8 @@ public final class Budgets {
                 budget.limit(),
                 "limitingVoter",
                 budget.limitingVoter(),
+                "store",
+                node.heap().storeBytes(),
                 "entries",
                 quotas,
                 "total",

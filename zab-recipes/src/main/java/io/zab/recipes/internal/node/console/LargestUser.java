@@ -8,6 +8,7 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,11 +17,15 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LargestUser {
     private static final String OPENING = ". The largest user";
+
+    /** Marks the refusals that a smaller key-value store would avoid. The store counts against no budget or quota. */
+    private static final String HEAP_IS_FULL = ", because the heap of voter ";
+
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final RecipeNode node;
     private final RecipeProcess process;
-    private final Map<String, String> byNamespace = new HashMap<>();
+    private final Map<String, Optional<Usage>> byNamespace = new HashMap<>();
     private long searchedAt;
     private long usedThen;
 
@@ -37,7 +42,7 @@ public final class LargestUser {
     public Refusal explain(Refusal refusal, String namespace) {
         return refusal.cause() != Refusal.Cause.MEMORY || Thread.holdsLock(process)
                 ? refusal
-                : new Refusal(refusal.cause(), refusal.message() + sentence(namespace));
+                : new Refusal(refusal.cause(), refusal.message() + sentence(refusal, namespace));
     }
 
     /** Removes the sentence from a message, for a caller that may read nothing. */
@@ -46,7 +51,7 @@ public final class LargestUser {
         return start < 0 ? message : message.substring(0, start);
     }
 
-    private synchronized String sentence(String namespace) {
+    private synchronized String sentence(Refusal refusal, String namespace) {
         long used = process.callLocked(node.state()::usedBytes);
         long now = process.host().nanoTime();
         if (now - searchedAt > REUSE_NANOS || Math.abs(used - usedThen) > usedThen / 16) {
@@ -54,15 +59,21 @@ public final class LargestUser {
             searchedAt = now;
             usedThen = used;
         }
-        return byNamespace.computeIfAbsent(namespace, this::search);
-    }
-
-    private String search(String namespace) {
-        return Usage.under(node, new Namespace(namespace).prefix()).stream()
-                .max(Comparator.comparingLong(Usage::bytes))
+        long store = refusal.message().contains(HEAP_IS_FULL) ? node.heap().storeBytes() : 0;
+        if (store > 0 && store > largestIn("").map(Usage::bytes).orElse(0L)) {
+            return OPENING + " in the cluster is the key-value store, with " + store + " bytes. See zab usage";
+        }
+        return largestIn(namespace)
                 .map(user -> OPENING + (namespace.isEmpty() ? " in the cluster" : " in this namespace") + " is "
                         + Checks.quote(user.name() + (user.isPrefix() ? "*" : "")) + ", with " + user.bytes()
-                        + " bytes of " + user.category().label() + ". See zab usage")
+                        + " bytes of " + user.kind() + ". See zab usage")
                 .orElse("");
+    }
+
+    private Optional<Usage> largestIn(String namespace) {
+        return byNamespace.computeIfAbsent(
+                namespace,
+                key -> Usage.under(node, new Namespace(key).prefix()).stream()
+                        .max(Comparator.comparingLong(Usage::bytes)));
     }
 }

@@ -74,7 +74,7 @@ public final class Listings {
     /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
         if (list.equals("budget")) {
-            return process.read(() -> true, current -> process.callLocked(() -> Budgets.describe(node.state())));
+            return process.read(() -> true, current -> process.callLocked(() -> Budgets.describe(node)));
         }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
@@ -221,20 +221,19 @@ public final class Listings {
     }
 
     private Stream<Row> usage(String prefix) {
-        return Usage.under(node, prefix).stream().map(user -> {
-            String label = user.category().label() + " " + user.name();
+        Stream<Usage> store = prefix.isEmpty() ? Usage.ofStore(node).stream() : Stream.empty();
+        return Stream.concat(store, Usage.under(node, prefix).stream()).map(user -> {
+            String label = user.kind() + " " + user.name();
             return new Row(
                     descending(user.bytes(), label),
                     label,
                     () -> object(
-                            "kind", user.category().label(),
+                            "kind", user.kind(),
                             "name", user.name(),
                             "prefix", user.isPrefix(),
                             "count", user.entries(),
                             "bytes", user.bytes(),
-                            "deletable",
-                                    Purge.CATEGORIES.contains(user.category())
-                                            && !user.name().isEmpty()));
+                            "deletable", user.canBePurged()));
         });
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -14,9 +15,10 @@ import java.util.stream.Stream;
 /**
  * The memory that one name uses, or a group of similar names.
  *
+ * @param kind the label of a {@link Category}, or {@code keys} for the key-value store
  * @param name the name, or if {@code isPrefix}, the longest prefix of the group's names
  */
-public record Usage(Category category, String name, boolean isPrefix, long entries, long bytes) {
+public record Usage(String kind, String name, boolean isPrefix, long entries, long bytes) {
     private static final int NAMES_MAX = 200;
     private static final int GROUPS_MAX = 2_000;
 
@@ -43,6 +45,19 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
         return all;
     }
 
+    /** Returns the servers' key-value store, unless it is empty. It shares the heap, but is outside the budget. */
+    static Optional<Usage> ofStore(RecipeNode node) {
+        long bytes = node.heap().storeBytes();
+        return bytes == 0
+                ? Optional.empty()
+                : Optional.of(new Usage(
+                        "keys", "(key-value store)", false, node.heap().storeKeys(), bytes));
+    }
+
+    boolean canBePurged() {
+        return !name.isEmpty() && Purge.CATEGORIES.stream().map(Category::label).anyMatch(kind::equals);
+    }
+
     /** Groups names by their start. It stops as soon as there are more than {@code max} groups. */
     private static Collection<Usage> sum(
             RecipeNode node, Category category, String prefix, int max, ToIntFunction<String> length) {
@@ -52,7 +67,7 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
                 .takeWhile(item -> groups.size() <= max)
                 .forEach(item -> groups.merge(
                         item.name().substring(0, length.applyAsInt(item.name())),
-                        new Usage(category, item.name(), false, 1, item.bytes()),
+                        new Usage(category.label(), item.name(), false, 1, item.bytes()),
                         Usage::plus));
         return groups.values();
     }
@@ -78,6 +93,6 @@ public record Usage(Category category, String name, boolean isPrefix, long entri
             common = common.substring(0, common.offsetByCodePoints(common.length(), -1));
         }
         return new Usage(
-                category, common, isPrefix || !name.equals(other.name), entries + other.entries, bytes + other.bytes);
+                kind, common, isPrefix || !name.equals(other.name), entries + other.entries, bytes + other.bytes);
     }
 }
