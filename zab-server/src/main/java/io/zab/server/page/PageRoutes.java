@@ -55,6 +55,7 @@ public final class PageRoutes implements RouteTable {
                         "recipes.js",
                         "console.js",
                         "views.js",
+                        "memory.js",
                         "dialog.js",
                         "zookeeper.js")
                 .forEach(name -> add("/live/" + name, Need.NOTHING, () -> asset(name)));

@@ -100,7 +100,10 @@ function showRows(view, entries) {
     rows.set(id, row);
     update(row, [entry, denied], () => {
       const actions = element('div', 'actions', ...view.actions(entry, target).filter(Boolean));
-      return [...view.cells(entry), actions].map(cell => element('td', '', ...[cell].flat()));
+      const cells = [...view.cells(entry), actions].map(cell => element('td', '', ...[cell].flat()));
+      // A narrow window shows these instead of the heading row.
+      view.headings.forEach((heading, i) => cells[i].dataset.heading = heading);
+      return cells;
     });
     row.querySelector(`[data-operation=${focused}]`)?.focus({preventScroll: true});
   }
@@ -114,6 +117,8 @@ function showPage(page) {
   denied = page.denied;
   nextCursor = page.cursor;
   showRows(view, page.entries);
+  update(byId('console-gauges'), [address, page.budget, page.entries.map(view.id)],
+      () => view.gauges?.(page.budget, page.entries) ?? []);
   update(byId('console-tools'), [address, page.entries.map(view.id), denied],
       () => view.tools?.(target, page.entries) ?? []);
   const reasons = new Set([...byId('console').querySelectorAll('[data-operation]')].map(each => each.title));
@@ -127,9 +132,14 @@ function showPage(page) {
   byId('next').ariaDisabled = String(nextCursor === null);
 }
 
-async function refresh(mine) {
+async function readPage(view) {
   const parameters = {name: target, filter: byId('filter').value, after: cursors.at(-1)};
-  const page = await read(views[list].source ?? list, parameters).catch(failure => ({failure}));
+  const [page, budget] = await Promise.all([read(view.source ?? list, parameters), view.gauges && read('budget', {})]);
+  return {...page, budget};
+}
+
+async function refresh(mine) {
+  const page = await readPage(views[list]).catch(failure => ({failure}));
   if (mine !== generation) {
     return;
   }
@@ -168,7 +178,7 @@ function open() {
     rows.clear();
     byId('console-title').replaceChildren(view.title, name(target));
     byId('console-list').replaceChildren(table([...view.headings, ''], []));
-    update(byId('console-tools'), null, () => []);
+    ['tools', 'gauges'].forEach(part => update(byId(`console-${part}`), null, () => []));
     ['result', 'problem', 'range'].forEach(part => setText(byId(`console-${part}`), ''));
     setText(byId('console-empty'), 'Loading…');
     Object.assign(byId('filter'), {value: '', hidden: !view.filter, placeholder: `Filter by ${view.filter}`});

@@ -1,4 +1,4 @@
-// The tables of locks, queues and work items, each by owner, and of the jobs.
+// The tables of work items and, in the demo, of locks and queues, each by owner.
 import {byId, count, element, empty, name, plural, setText, table, update} from './dom.js';
 
 const none = text => element('span', 'owner none', text);
@@ -39,31 +39,16 @@ function groupRows(group) {
 const work = ({groups}) => groups.length === 0 ? empty('No work group is in use.')
     : table(['Group', 'Owner', 'Items'], groups.flatMap(groupRows));
 
-const time = millis => new Date(millis).toLocaleString('en-GB');
-
-function jobState(job) {
-  const state = [job.runningOn === null ? '' : `Running on node\u00a0${job.runningOn}`, job.paused ? 'Paused' : ''];
-  return state.filter(Boolean).join(', ') || none(job.deployed ? 'waiting' : 'no node runs it');
-}
-
-const lastRun = ({last, outcome, failure}) => last === null ? none('none')
-    : [`${time(last)}, ${outcome.toLowerCase()}`, ...(failure === null ? [] : [': ', name(failure)])];
-
-const jobs = ({jobs}) => table(
-    ['Name', 'Schedule', 'State', 'Last run', 'Next run'],
-    jobs.map(job => [name(job.name), name(job.schedule), jobState(job), lastRun(job), job.next === null ? none('none') : time(job.next)]));
-
-export function showRecipes({recipes}) {
+export function showRecipes({recipes, self}) {
   const stale = recipes !== null && !recipes.current;
   // A node that has just started and does not serve yet has not applied its log.
   const known = recipes !== null && (!stale || [recipes.locks, recipes.queues, recipes.groups].flat().length > 0);
-  const panels = [['locks', 'locks', locks], ['queues', 'queues', queues], ['work', 'groups', work]];
+  // A node's own page has tabs for locks and queues. The demo has none.
+  byId('locks-panel').hidden = byId('queues-panel').hidden = self !== null;
+  const panels = [['work', 'groups', work], ...self === null ? [['locks', 'locks', locks], ['queues', 'queues', queues]] : []];
   for (const [id, field, build] of panels) {
     update(byId(id), known && recipes[field], () => [known ? build(recipes) : empty('Not known yet.')]);
   }
-  const hasJobs = recipes?.jobs?.length > 0;
-  byId('jobs-panel').hidden = !hasJobs;
-  update(byId('jobs'), hasJobs && recipes.jobs, () => hasJobs ? [jobs(recipes)] : []);
   document.body.classList.toggle('old-owners', stale);
   setText(byId('recipes-hint'), [
     known && stale ? 'These are the last known owners. They may be out of date.' : '',

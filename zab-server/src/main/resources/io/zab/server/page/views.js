@@ -1,6 +1,7 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
 import {count, element, name, plural} from './dom.js';
+import {limitGauge, memory, quotaGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
 const STALE = 412;
@@ -16,11 +17,6 @@ const time = iso => iso ? Object.assign(element('time'), {dateTime: iso, title: 
 
 const link = (list, target, text) =>
   Object.assign(element('a', '', text), {href: `#${list}?${encodeURIComponent(target)}`});
-
-function memory(bytes) {
-  const [unit, length] = [['GiB', 2 ** 30], ['MiB', 2 ** 20], ['KiB', 2 ** 10]].find(([, each]) => bytes >= each) ?? [];
-  return unit ? `${(bytes / length).toFixed(1)} ${unit}` : plural(bytes, 'byte');
-}
 
 /** Shortens a stack frame to its method, file and line. */
 const method = frame => frame.replace(/^[^(]*\./, '');
@@ -126,6 +122,7 @@ export function createViews({read, send, control}) {
     },
     usage: {
       title: 'Memory ', filter: 'kind or name', id: row => `${row.kind} ${row.name}`,
+      gauges: budget => [limitGauge(budget)],
       headings: ['Name', 'Kind', 'Entries', 'Size'],
       cells: row => [element('b', '', name(row.name), row.prefix ? '*' : ''), row.kind, count(row.count), memory(row.bytes)],
       actions: row => [
@@ -136,6 +133,8 @@ export function createViews({read, send, control}) {
     },
     namespaces: {
       title: 'Memory by namespace', tab: 'usage', filter: 'namespace', id: row => row.namespace,
+      gauges: (budget, rows) => [limitGauge(budget),
+        ...budget.entries.filter(quota => rows.some(row => row.namespace === quota.namespace)).map(quotaGauge)],
       headings: ['Namespace', 'Size'],
       cells: row => [row.namespace ? element('b', '', row.namespace) : 'No namespace', memory(row.bytes)],
       actions: row => [link('usage', row.namespace && `${row.namespace}:`, 'Names')],

@@ -98,6 +98,23 @@ class ConsolePageTest {
         }
     }
 
+    /** Saves screenshots, and checks that nothing needs sideways scrolling on a phone or a small laptop. */
+    private void checkLayout(String name) throws IOException {
+        browser.screenshot(name);
+        int height = ((Number) browser.run("return innerHeight")).intValue();
+        for (int width : List.of(390, 880)) {
+            browser.resize(width, 844);
+            browser.screenshot(name + "-" + width);
+            assertThat((List<?>) browser.run("""
+                    const edge = document.documentElement.clientWidth;
+                    return [...document.querySelectorAll('#tabs a, #console :is(td, button, a), .panel')]
+                        .filter(each => each.getBoundingClientRect().right > edge).map(each => each.innerText)"""))
+                    .as("hidden in %s at %d px", name, width)
+                    .isEmpty();
+        }
+        browser.resize(1100, height);
+    }
+
     private void signIn(String token) {
         browser.click("#token");
         browser.press(token + "\n");
@@ -116,19 +133,19 @@ class ConsolePageTest {
     private void controlJobs() throws Exception {
         Schedule schedule = Schedule.every(Duration.ofDays(30));
         zab.job("billing/invoices", schedule).run(run -> {
-            throw new IOException("The mail server is down");
+            throw new IOException("The mail server is <b>down</b>");
         });
         zab.job("shop/cleanup", schedule).run(run -> {});
         zab.job("shop/reindex", schedule).run(run -> new CountDownLatch(1).await());
         browser.click("a[href='#jobs?']");
         browser.await("[data-operation=trigger]", all -> all.size() == 3);
         press(1, "trigger");
-        browser.awaitText("#console tr", "failed", "The mail server is down");
+        browser.awaitText("#console tr", "failed", "The mail server is <b>down</b>");
         press(1, "pause");
         press(2, "trigger");
         press(3, "trigger");
         browser.awaitText("#console", "paused", "succeeded", "running", "every 30 days");
-        browser.screenshot("console-jobs");
+        checkLayout("console-jobs");
         press(3, "end");
         confirm();
         browser.awaitText("#console tr", "reindex", "interrupted");
@@ -144,7 +161,7 @@ class ConsolePageTest {
         browser.click("a[href^='#dead']");
         browser.awaitText("#console", name, "50 of 10,000", MARKUP, "\\x01binary");
         assertThat(browser.texts("#console img")).isEmpty();
-        browser.screenshot("console-dead-letters");
+        checkLayout("console-dead-letters");
         press(3, "view");
         browser.awaitText("dialog pre", "xEND");
         browser.click("dialog .cancel");
@@ -175,7 +192,7 @@ class ConsolePageTest {
         browser.awaitText("#console tr", "token " + newer.token());
         browser.click("dialog .confirm");
         browser.awaitText("dialog", "already ended");
-        browser.screenshot("console-locks");
+        checkLayout("console-locks");
         assertThat(newer.isValid()).isTrue();
         browser.click("dialog .cancel");
         press(1, "release");
@@ -195,7 +212,7 @@ class ConsolePageTest {
         browser.awaitText("dialog", "Not saved");
         assertThat(browser.run("return document.querySelector('textarea').value"))
                 .isEqualTo("first typed");
-        browser.screenshot("console-settings");
+        checkLayout("console-settings");
         browser.click("dialog .cancel");
         press(1, "set");
         browser.click("textarea");
@@ -206,7 +223,7 @@ class ConsolePageTest {
         press(3, "rollback");
         confirm();
         browser.awaitText("#console tr", "current", "first");
-        browser.screenshot("console-history");
+        checkLayout("console-history");
     }
 
     private void findBacklog() throws Exception {
@@ -217,17 +234,17 @@ class ConsolePageTest {
         zab.lock(MARKUP).acquireBlocking();
         browser.click("a[href='#instances?']");
         browser.awaitText("#console tr", LocalProcess.host(), LocalProcess.VERSION, "connected", "lock " + MARKUP);
-        browser.screenshot("console-instances");
+        checkLayout("console-instances");
         browser.click("a[href='#queues?']");
         browser.awaitText("#console tr", "orders", "ago");
-        browser.screenshot("console-queues");
+        checkLayout("console-queues");
         browser.click("a[href='#dead?shop%3Amails']");
         browser.awaitText("#console tr", "NullPointerException", "ConsolePageTest.java", "ago");
-        browser.screenshot("console-frames");
+        checkLayout("console-frames");
         browser.click("a[href='#queues?']");
         browser.click("a[href^='#messages']");
         browser.awaitText("#console tr", "ready", "order", "ago");
-        browser.screenshot("console-messages");
+        checkLayout("console-messages");
     }
 
     private void purgeCounters() throws Exception {
@@ -237,13 +254,14 @@ class ConsolePageTest {
                 .forEach(CompletableFuture::join);
         browser.click("a[href='#usage?']");
         browser.awaitText("#console tr", "shop:visits/*", "counters", "300");
-        browser.screenshot("console-memory");
+        browser.awaitText(".gauge", "MiB of 256.0 MiB", "The limit is the budget");
+        checkLayout("console-memory");
         browser.click("#console-tools button");
         browser.click("dialog input");
         browser.press("shop:visits/2");
         browser.click("dialog .confirm");
         browser.awaitText("dialog", "deletes 111", "shop:visits/200");
-        browser.screenshot("console-purge");
+        checkLayout("console-purge");
         confirm();
         press(1, "purge");
         browser.awaitText("dialog", "deletes 9,999");
@@ -253,6 +271,11 @@ class ConsolePageTest {
         assertThat(zab.counter("shop:visits/1").get().get()).isOne();
         browser.click("a[href='#namespaces?']");
         browser.awaitText("#console", "No namespace", "shop");
+        browser.run(
+                "fetch('console/quota?name=shop', {method: 'POST', body: '64KB', headers: arguments[0]})",
+                Map.of("Authorization", "Bearer " + TOKEN));
+        browser.awaitText(".gauge", "Quota of shop", "KiB of 64.0 KiB");
+        checkLayout("console-quotas");
     }
 
     private void mistypeSetting() throws Exception {
@@ -265,10 +288,11 @@ class ConsolePageTest {
         confirm();
         browser.awaitText("#console-result", "was a whole number");
         browser.awaitText("#console tr", "1,000", "rejected", LocalProcess.host());
-        browser.screenshot("console-rejected");
+        checkLayout("console-rejected");
         browser.resize(1100, 800);
         browser.click("a[href='#cluster']");
         browser.awaitText("#latency-hint", "fsync");
-        browser.screenshot("console-latency");
+        assertThat(browser.texts("main").get(0)).contains("Work items").doesNotContain("shop/orders", "shop/cleanup");
+        checkLayout("console-latency");
     }
 }

@@ -9,7 +9,6 @@ import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.job.Schedule;
 import io.zab.server.client.NodeClient;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
@@ -80,18 +79,9 @@ class MembersPageTest {
 
         showsLargeValuesExactly(leader, leaderPage);
         observerFollowsAVoterChange(leader, observer);
-        showsAJobWithItsFailureAsText(leader, leaderPage);
+        browser.open(leaderPage);
         showsAChangeInProgress(leaderPage);
         assertThat(browser.problems()).isEmpty();
-    }
-
-    private void showsAJobWithItsFailureAsText(Running node, URI page) throws Exception {
-        node.zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> {
-            throw new IllegalStateException("<b>no printer</b>");
-        });
-        browser.open(page);
-        browser.awaitText("#jobs", "failed: java.lang.IllegalStateException: <b>no printer</b>");
-        browser.screenshot("jobs");
     }
 
     /** JavaScript rounds numbers above 2^53, so the page must get zxids only as text or as differences. */

@@ -192,6 +192,8 @@ class LivePageTest {
                 demo.send(url, "PUT", "/work/group" + name + "/items/item" + name);
                 demo.send(url, "PUT", "/work/shards/items/" + name);
                 return Stream.of("lock", "queue", "group", "item")
+                        // A node's own page lists the queues in another tab.
+                        .filter(kind -> page.equals(demo.url) || !kind.equals("queue"))
                         .allMatch(kind -> main.get(0).contains(kind + MARKUP));
             });
             browser.awaitText("#work", "group" + MARKUP, "item" + MARKUP, "no owner");
