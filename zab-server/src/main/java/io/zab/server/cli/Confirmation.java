@@ -5,7 +5,6 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.io.Console;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The option {@code --yes}, and the question that it answers. */
@@ -23,7 +22,7 @@ final class Confirmation {
     }
 
     private void prompt(String question) {
-        Console console = yes ? null : terminal();
+        Console console = yes ? null : Terminal.console();
         if (console != null
                 && !String.valueOf(console.readLine("%s [y/N] ", Terminal.escape(question)))
                         .strip()
@@ -34,22 +33,9 @@ final class Confirmation {
 
     /** Asks on a terminal, and otherwise needs the option. */
     void require(Command command, String question) {
-        if (!yes && terminal() == null) {
+        if (!yes && Terminal.console() == null) {
             throw command.misused(Terminal.escape(question) + " There is no terminal to ask on. Add --yes");
         }
         prompt(question);
-    }
-
-    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal, except on JDK 22 to 24.
-    private static @Nullable Console terminal() {
-        Console console = System.console();
-        try {
-            return console != null
-                            && (Boolean) Console.class.getMethod("isTerminal").invoke(console)
-                    ? console
-                    : null;
-        } catch (ReflectiveOperationException beforeJdk22) {
-            return console;
-        }
     }
 }

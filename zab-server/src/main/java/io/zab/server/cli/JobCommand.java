@@ -5,6 +5,7 @@ import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -80,7 +81,12 @@ final class JobCommand extends CommandGroup {
         @Override
         protected int run() throws Exception {
             Answer answer = get(path());
-            return print(answer, row(answer.json(), COLUMNS) + "\t" + row(answer.json(), "failure", "token"));
+            if (!json) {
+                String[] columns = Stream.concat(Stream.of(COLUMNS), Stream.of("failure", "token"))
+                        .toArray(String[]::new);
+                new Table(terminal, columns).print(List.of(answer.json()));
+            }
+            return print(answer, "");
         }
     }
 

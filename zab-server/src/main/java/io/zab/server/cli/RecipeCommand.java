@@ -102,7 +102,7 @@ abstract class RecipeCommand extends ClientCommand {
     /** Prints the response with {@code --json}, and otherwise a row for each object in an array member. */
     final int printRows(Answer answer, String array, String... columns) {
         if (!json) {
-            answer.objects(array).forEach(object -> terminal.out().println(row(object, columns)));
+            new Table(terminal, columns).print(answer.objects(array));
         }
         return print(answer, "");
     }
@@ -115,6 +115,7 @@ abstract class RecipeCommand extends ClientCommand {
      */
     final int printPages(String path, String first, String array, String... columns) throws InterruptedException {
         List<Map<?, ?>> all = new ArrayList<>();
+        Table table = new Table(terminal, columns);
         String after = first;
         while (true) {
             Answer answer = get(path + Keys.encode(after));
@@ -122,7 +123,7 @@ abstract class RecipeCommand extends ClientCommand {
             if (json) {
                 all.addAll(page);
             } else {
-                printRows(answer, array, columns);
+                table.print(page);
             }
             if (!Boolean.TRUE.equals(answer.json().get("more"))) {
                 break;
@@ -182,7 +183,7 @@ abstract class RecipeCommand extends ClientCommand {
         if (json) {
             terminal.out().println(Json.write(Json.object(array, all, "truncated", false)));
         } else {
-            all.forEach(object -> terminal.out().println(row(object, columns)));
+            new Table(terminal, columns).print(all);
         }
         return ExitStatus.DONE;
     }

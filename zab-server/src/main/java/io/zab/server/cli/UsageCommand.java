@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import io.zab.server.json.Json;
 import io.zab.server.kv.Keys;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
@@ -10,7 +11,7 @@ import picocli.CommandLine;
 /** The {@code usage} command. */
 @CommandLine.Command(
         name = "usage",
-        description = "List what uses the recipes' memory, largest first: size, entries, kind and name.")
+        description = "List what uses the memory, largest first: size, entries, kind and name.")
 final class UsageCommand extends RecipeCommand {
     @CommandLine.Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only the names that start with this.")
     private String prefix = "";
@@ -32,12 +33,24 @@ final class UsageCommand extends RecipeCommand {
         if (json) {
             return printAll(users, "usage");
         }
-        for (Map<?, ?> user : users) {
-            String name = namespaces ? row(user, "namespace") : row(user, "count", "kind", "name");
-            terminal.out()
-                    .println(user.get("bytes") + " bytes\t" + (name.isEmpty() ? "-" : name)
-                            + (Boolean.TRUE.equals(user.get("prefix")) ? "*" : ""));
-        }
+        Table table = namespaces
+                ? new Table(terminal, "size", "namespace")
+                : new Table(terminal, "size", "entries", "kind", "name");
+        table.print(users.stream().map(UsageCommand::cells).toList());
         return ExitStatus.DONE;
+    }
+
+    private static Map<?, ?> cells(Map<?, ?> user) {
+        return Json.object(
+                "size",
+                user.get("bytes") + " bytes",
+                "namespace",
+                "".equals(user.get("namespace")) ? null : user.get("namespace"),
+                "entries",
+                user.get("count"),
+                "kind",
+                user.get("kind"),
+                "name",
+                user.get("name") + (Boolean.TRUE.equals(user.get("prefix")) ? "*" : ""));
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.server.program;
 
+import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,26 @@ import org.jspecify.annotations.Nullable;
  * @param err for errors and progress
  */
 public record Terminal(PrintStream out, PrintStream err) {
+    /** Returns whether the results go to a terminal, instead of a pipe or a file. */
+    @SuppressWarnings("ReferenceEquality") // Only the process's own stream can be its terminal.
+    public boolean isInteractive() {
+        return out == System.out && console() != null;
+    }
+
+    /** Returns the console if both stdin and stdout are a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // It is null without a terminal, except on JDK 22 to 24.
+    public static @Nullable Console console() {
+        Console console = System.console();
+        try {
+            return console != null
+                            && (Boolean) Console.class.getMethod("isTerminal").invoke(console)
+                    ? console
+                    : null;
+        } catch (ReflectiveOperationException beforeJdk22) {
+            return console;
+        }
+    }
+
     /** Formats a user's text so that it cannot break the line or control the terminal. Null becomes a dash. */
     public static String escape(@Nullable Object value) {
         StringBuilder text = new StringBuilder();

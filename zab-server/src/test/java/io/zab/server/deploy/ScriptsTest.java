@@ -1,5 +1,6 @@
 package io.zab.server.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.recipes.ServedCluster;
@@ -109,6 +110,25 @@ class ScriptsTest {
             assertThat(zab.sh(0, onTerminal.formatted("\"$JAVA_HOME/bin/java\" -jar \"zab home/lib/zab-server.jar\"")))
                     .doesNotContain("[y/N]");
             assertThat(zab.sh(1, onTerminal.formatted("zab"))).contains("[y/N]", "Cancelled");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void listHasAHeadingRowOnlyOnATerminal() throws Exception {
+        try (ServedCluster cluster = new ServedCluster(1)) {
+            cluster.nodes()
+                    .get(1)
+                    .zab()
+                    .config()
+                    .put("shop:mode", "a\tb".getBytes(UTF_8))
+                    .get();
+            String list = "zab config list --timeout 60000 --server " + cluster.url(1);
+            assertThat(zab.sh(0, "script -qec '" + list + "' typescript </dev/null"))
+                    .containsPattern("(?m)^KEY {8}REVISION +VALUE\\R+shop:mode  \\d+ +a\\\\tb$");
+            assertThat(zab.sh(0, "script -qec '" + list + " | cat' typescript </dev/null"))
+                    .containsPattern("(?m)^shop:mode\t\\d+\ta\\\\tb$")
+                    .doesNotContain("REVISION");
         }
     }
 
