@@ -132,7 +132,8 @@ public final class PublicNames implements AutoCloseable {
             scrape = new String(in.readAllBytes(), UTF_8);
         }
         for (String line : scrape.lines().toList()) {
-            if (!line.startsWith("#")) {
+            // The JVM's series depend on its garbage collector.
+            if (!line.startsWith("#") && !line.startsWith("jvm_")) {
                 found.add(OPEN_LABEL
                         .matcher(line.substring(0, line.lastIndexOf(' ')))
                         .replaceAll("$1"));

@@ -5,6 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeStatus;
@@ -21,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Serves {@code /metrics} in Prometheus's text format. */
-public final class MetricsRoute implements RouteTable {
+public final class MetricsRoute implements RouteTable, AutoCloseable {
     private static final String PATH = "/metrics";
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final CompletableFuture<PrometheusMeterRegistry> registry;
     private final Runnable beforeScrape;
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     /**
      * Binds the meters in the background, because loading Micrometer would delay the node's first response.
@@ -42,9 +45,16 @@ public final class MetricsRoute implements RouteTable {
         });
     }
 
-    private static PrometheusMeterRegistry bind(ZabNode node, HttpServer server, MeterBinder... further) {
+    private PrometheusMeterRegistry bind(ZabNode node, HttpServer server, MeterBinder... further) {
         PrometheusMeterRegistry registry = registry(node, further);
-        bindServer(registry, node.status(), server);
+        NodeStatus status = node.status();
+        Tags tags =
+                Tags.of("zab.cluster", status.cluster(), "zab.node", status.id().toString());
+        bindServer(registry, tags, server);
+        new JvmMemoryMetrics(tags).bindTo(registry);
+        JvmGcMetrics collections = new JvmGcMetrics(tags);
+        collections.bindTo(registry);
+        var unused = closed.thenRun(collections::close);
         return registry;
     }
 
@@ -58,9 +68,7 @@ public final class MetricsRoute implements RouteTable {
         return registry;
     }
 
-    private static void bindServer(MeterRegistry registry, NodeStatus status, HttpServer server) {
-        Tags tags =
-                Tags.of("zab.cluster", status.cluster(), "zab.node", status.id().toString());
+    private static void bindServer(MeterRegistry registry, Tags tags, HttpServer server) {
         Gauge.builder("zab.http.connections", server::connections)
                 .description("Open HTTP connections")
                 .tags(tags)
@@ -84,6 +92,12 @@ public final class MetricsRoute implements RouteTable {
     @Override
     public List<Route> table() {
         return List.of(new Route("GET", PATH, Need.READ_OR_ADMIN, (request, threads) -> scrape(threads)));
+    }
+
+    /** Stops listening to the garbage collectors, which would otherwise keep the node reachable. */
+    @Override
+    public void close() {
+        closed.complete(true);
     }
 
     private CompletableFuture<Response> scrape(Executor threads) {

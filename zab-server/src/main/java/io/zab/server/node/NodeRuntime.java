@@ -109,9 +109,19 @@ public final class NodeRuntime implements AutoCloseable {
      */
     public InetSocketAddress serve(
             NodePage page, boolean dynamic, MeterBinder meters, Runnable beforeScrape, Routes further) {
-        closing.last("the live page", Duration.ofMillis(20), page::close);
         Api http = Objects.requireNonNull(api, "listen() has not been called");
         ZabNode started = Objects.requireNonNull(node, "start() has not been called");
+        MetricsRoute metrics = new MetricsRoute(
+                started,
+                http.server(),
+                beforeScrape,
+                meters,
+                ownMeters(started),
+                http.security().meters(started.status()));
+        closing.last("the live page and the meters", Duration.ofMillis(20), () -> {
+            metrics.close();
+            page.close();
+        });
         Routes routes = StatusRoute.of(started, transport::security, http.security()::status)
                 .or(HealthRoutes.of(started))
                 .or(BackupRoute.of(started, Path.of(System.getProperty("java.io.tmpdir"))))
@@ -120,13 +130,7 @@ public final class NodeRuntime implements AutoCloseable {
                 .or(new ReplicasRoute(started))
                 .or(new UpgradeRoute(started))
                 .or(page.routes())
-                .or(new MetricsRoute(
-                        started,
-                        http.server(),
-                        beforeScrape,
-                        meters,
-                        ownMeters(started),
-                        http.security().meters(started.status())))
+                .or(metrics)
                 .or(further);
         try {
             http.server().serve(routes, http.security());

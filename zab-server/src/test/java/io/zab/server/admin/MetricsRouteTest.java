@@ -29,7 +29,8 @@ class MetricsRouteTest {
 
                 assertThat(reply.headers().get("Content-Type")).startsWith("text/plain; version=0.0.4");
                 assertThat(reply.body())
-                        .contains("# TYPE zab_epoch gauge", "# TYPE zab_lock")
+                        .contains("# TYPE zab_epoch gauge", "# TYPE zab_lock", "# TYPE jvm_gc_live_data_size_bytes")
+                        .containsPattern("(?m)^jvm_memory_used_bytes\\{area=\"heap\",.*zab_node=\"1\"} [1-9]")
                         .containsPattern("(?m)^zab_http_connections\\{zab_cluster=\"\\w+\",zab_node=\"1\"} 1.0$");
                 assertThat(client.ask("POST /metrics").status()).isEqualTo(405);
                 assertThat(client.ask("GET /other").status()).isEqualTo(404);
