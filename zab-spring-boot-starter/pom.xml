@@ -22,6 +22,7 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-framework.version>6.2.19</spring-framework.version>
     <jackson-2.version>2.21.4</jackson-2.version>
+    <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
     <!-- The version that Spring Boot 4.0 manages. -->
     <jackson-3.version>3.1.8</jackson-3.version>
     <!-- ShedLock 6 is made for Spring Boot 3, and ShedLock 7 for Spring Boot 4. -->
@@ -169,6 +170,12 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>2.5.252</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-brave</artifactId>
+      <version>${micrometer-tracing.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
