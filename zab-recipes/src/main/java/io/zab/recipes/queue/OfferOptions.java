@@ -61,7 +61,8 @@ public final class OfferOptions {
 
     /**
      * Sets a key of 1 to {@value Limits#NAME_BYTES} bytes, which makes the offer safe to repeat. While the queue
-     * remembers the key, another offer with it adds nothing and completes with the first message's id.
+     * remembers the key, another offer with it adds nothing and completes with the first message's id. The key also
+     * lets you {@linkplain WorkQueue#cancelByKey cancel} or reschedule the message.
      */
     public OfferOptions key(String value) {
         return new OfferOptions(priority, delay, Objects.requireNonNull(value, "key"), keyRetention, deliverAt);
@@ -72,7 +73,7 @@ public final class OfferOptions {
         return Optional.ofNullable(key);
     }
 
-    /** Sets how long the key is remembered after its message was acknowledged, cancelled or discarded. */
+    /** Sets how long the key is remembered after its message was acknowledged, cancelled by its id or discarded. */
     public OfferOptions keyRetention(Duration value) {
         return new OfferOptions(priority, delay, key, Objects.requireNonNull(value, "keyRetention"), deliverAt);
     }

@@ -72,13 +72,43 @@ public interface WorkQueue<T> {
     }
 
     /**
-     * Removes a message that is delayed or ready. It needs zab 0.3.0 on every node.
+     * Removes a message that is delayed or ready. The queue still remembers its key, unlike after {@link #cancelByKey}.
+     * It needs zab 0.3.0 on every node.
      *
      * @return completes with true if the message was removed, so that it is never delivered afterwards; with false if it
      *     is leased, is a dead letter or is not in this queue. Fails like {@link ZabNode#propose}
      */
     default CompletableFuture<Boolean> cancel(long id) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement cancel");
+    }
+
+    /**
+     * Removes the message that was offered with a {@linkplain OfferOptions#key(String) key}, if it is delayed, ready or
+     * waiting for a retry. Whatever the result, the next offer with the key adds a message. It needs zab 0.6.0 on every
+     * node.
+     *
+     * @return completes with true if the message was removed; with false if it is leased, is a dead letter or is gone.
+     *     Fails like {@link ZabNode#propose}
+     */
+    default CompletableFuture<Boolean> cancelByKey(String key) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement cancelByKey");
+    }
+
+    /**
+     * Gives a new delay to the message that was offered with a key, if it is delayed, ready or waiting for a retry. The
+     * message keeps its id, key, priority and attempts. It needs zab 0.6.0 on every node.
+     *
+     * @param delay counts from the commit; zero makes the message ready
+     * @return completes with true if the message was rescheduled; with false if it is leased, is a dead letter or is
+     *     gone. After false, the next offer with the key adds a message. Fails like {@link ZabNode#propose}
+     */
+    default CompletableFuture<Boolean> rescheduleByKey(String key, Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement rescheduleByKey");
+    }
+
+    /** Like {@link #rescheduleByKey(String, Duration)}, with a time as in {@link #offerAt}. */
+    default CompletableFuture<Boolean> rescheduleByKey(String key, Instant time) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement rescheduleByKey");
     }
 
     /** Like {@link #consume(int, ConsumerOptions, MessageHandler)}, with the default options. */

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal;
 
+import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Link;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.process.Engine;
@@ -47,6 +48,9 @@ public final class ScriptedClient {
     /** True: it neither runs nor receives. */
     public boolean paused;
 
+    /** The protocol version that its next hello names. */
+    public int protocol = Frame.PROTOCOL;
+
     private final List<Wire> wires = new ArrayList<>();
 
     ScriptedClient(ScriptedCluster.Node node, String firstToken, long process) {
@@ -86,6 +90,7 @@ public final class ScriptedClient {
             standbys.add(dialed);
         }
         dialed.up.receiver = (standby ? standbyServer : server).get().accept(dialed.down);
+        dialed.up.protocol = protocol;
         dialed.down.receiver = listener;
         wires.add(dialed);
         return dialed.up;

@@ -15,6 +15,12 @@ class QueueOnClientsTest {
     class CrashScenarioCases extends CrashScenarioTest {}
 
     @Nested
+    class KeyChangeCases extends KeyChangeTest {}
+
+    @Nested
+    class TraceCases extends TraceTest {}
+
+    @Nested
     class TimedOfferCases extends TimedOfferTest {}
 
     @Nested

@@ -6,12 +6,16 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.Command;
 import io.zab.recipes.internal.format.command.DeleteBatch;
 import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.FailWithFrames;
+import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.state.queue.MessageTables;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -47,6 +51,8 @@ final class QueueChecks {
     private final Map<Long, Long> values = new HashMap<>();
     private final Map<ClaimId, QueueCommand.Take> takes = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
+    private final Set<Key> released = new HashSet<>();
+    private final Map<Long, String> traces = new HashMap<>();
     private final Map<Long, Long> removedAt = new HashMap<>();
     /** The id and token of each delivery whose handler threw or returned the message. */
     private final Set<List<Long>> failed = new HashSet<>();
@@ -58,6 +64,10 @@ final class QueueChecks {
         this.run = run;
         this.attempts = new AttemptChecks(run);
         this.messagesMax = messagesMax;
+    }
+
+    static String traceOf(long value) {
+        return "trace of " + value;
     }
 
     boolean wasOffered(long id, long value) {
@@ -113,7 +123,11 @@ final class QueueChecks {
                 run.reference().node.parts().queues().messages();
         QueueCommand command = unwrap(entry);
         OwnBoundsCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
-        if (extended != null) {
+        Command decoded = Records.decode(entry.bytes());
+        long cancelled = decoded instanceof KeyChange change ? onKeyChange(change, entry, after) : 0;
+        if (decoded instanceof TracedOffer traced) {
+            onTracedOffer(traced, entry, after);
+        } else if (extended != null) {
             onExtended(extended, entry, after);
         } else if (command != null && !(entry.result() instanceof Refusal)) {
             onCommand(command, entry, after);
@@ -131,7 +145,15 @@ final class QueueChecks {
                 run.count(Activity.PURGED_MESSAGES);
                 attempts.accountFor(id);
             }
+            String trace = run.reference().node.parts().queues().traces.of(id);
+            run.check(
+                    trace.equals(after.get(id) == null ? "" : traces.getOrDefault(id, "")),
+                    "TraceFollowsMessage",
+                    "message %d has the context %s",
+                    id,
+                    trace);
             boolean removes = purged
+                    || id == cancelled
                     || (command instanceof QueueCommand.Ack ack && ack.id() == id)
                     || (extended instanceof OwnBoundsCommand.Cancel cancel && cancel.id() == id)
                     || (command instanceof QueueCommand.Discard && row.value().status() == Message.Status.DEAD);
@@ -185,13 +207,57 @@ final class QueueChecks {
         }
     }
 
+    private void onTracedOffer(TracedOffer traced, LogEntry entry, PersistentMap<Long, Message> after) {
+        OwnBoundsCommand.KeyedOffer keyed = traced.keyed();
+        onExtended(keyed.key().isEmpty() ? new OwnBoundsCommand.Offer(keyed.offer()) : keyed, entry, after);
+        traces.put(entry.zxid(), run.reference().node.parts().queues().traces.of(entry.zxid()));
+        if (traced.time() != TracedOffer.NO_TIME) {
+            deliveryTimes.put(entry.zxid(), traced.time());
+        }
+    }
+
+    /** Returns the id of the message that the change may remove; else 0. */
+    private long onKeyChange(KeyChange change, LogEntry entry, PersistentMap<Long, Message> after) {
+        Key known = keys.get(change.key());
+        long id = known == null ? 0 : known.id();
+        if (known != null
+                && (change instanceof KeyChange.Cancel || entry.result().equals(false))) {
+            released.add(known);
+        }
+        if (change instanceof KeyChange.Cancel) {
+            onExtended(new OwnBoundsCommand.Cancel(change.queue(), id), entry, after);
+            return id;
+        }
+        Message old = before.get(id);
+        boolean waited =
+                old != null && (old.status() == Message.Status.DELAYED || old.status() == Message.Status.READY);
+        run.check(entry.result().equals(waited), "CancelOrDeliver", "rescheduling %s returned %s", old, entry.result());
+        if (waited) {
+            long delayNanos = change instanceof KeyChange.Delay delay ? delay.delayNanos() : 0;
+            timers.put(id, new Timer(run.now(), delayNanos));
+            deliveryTimes.remove(id);
+            if (change instanceof KeyChange.DeliverAt timed) {
+                deliveryTimes.put(id, timed.time());
+            }
+            run.check(
+                    (after.get(id).status() == Message.Status.DELAYED)
+                            == (delayNanos > 0 || deliveryTimes.containsKey(id)),
+                    "NoEarlyTimer",
+                    "message %d ignored %s",
+                    id,
+                    change);
+        }
+        return 0;
+    }
+
     private void onKeyedOffer(OwnBoundsCommand.KeyedOffer keyed, LogEntry entry, PersistentMap<Long, Message> after) {
         Key known = keys.get(keyed.key());
         if (known != null && entry.result().equals(known.id())) {
+            run.check(!released.contains(known), "NoLostMessage", "%s swallowed an offer after its release", known);
             run.check(after.size() == before.size(), "OneMessagePerKey", "a repeat of %s added a message", known);
             return;
         }
-        if (known != null) {
+        if (known != null && !released.contains(known)) {
             run.check(before.get(known.id()) == null, "OneMessagePerKey", "%s was forgotten while queued", known);
             run.checkTimer("the retention of " + known, removedAt.get(known.id()), known.retentionNanos());
         }

@@ -3,6 +3,9 @@ package io.zab.recipes.sim;
 import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.recipes.internal.node.console.Purge;
+import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.QueueHandle;
+import io.zab.recipes.internal.process.queue.Traced;
 import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
@@ -24,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Offers numbers to a small queue, whose consumers are prompt, slow or forgetful. Most runs also use
- * delivery times, offer keys, cancellation, and handles with different options.
+ * delivery times, offer keys, cancellation, rescheduling, trace contexts, and handles with different options.
  */
 final class QueueWorkload implements RecipeWorkload {
     static final String NAME = "queue";
@@ -66,7 +69,12 @@ final class QueueWorkload implements RecipeWorkload {
             }
             case 1, 2, 3 -> offer(node);
             case 4 -> startConsumer(node);
-            case 10, 11 -> offerWithKey(node);
+            case 10, 11 -> {
+                if (run.oneIn(3)) {
+                    changeByKey(node);
+                }
+                offerWithKey(node);
+            }
             default -> take(node);
         }
     }
@@ -78,7 +86,7 @@ final class QueueWorkload implements RecipeWorkload {
         Instant time = Instant.ofEpochMilli(run.wallClocks.trueMillis()).plus(delay);
         run.expect(
                 node,
-                queue(node).offer(value, extended && run.oneIn(4) ? options.deliverAt(time) : options.delay(delay)),
+                submit(node, value, extended && run.oneIn(4) ? options.deliverAt(time) : options.delay(delay)),
                 id -> {
                     run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id);
                     if (extended && run.isLoaded() && run.oneIn(3)) {
@@ -90,6 +98,29 @@ final class QueueWorkload implements RecipeWorkload {
                         rejected.add(value);
                     }
                 });
+    }
+
+    private CompletableFuture<Long> submit(SimNode node, long value, OfferOptions options) {
+        if (!extended || run.oneIn(2)) {
+            return queue(node).offer(value, options);
+        }
+        PreparedOffer offer = ((QueueHandle<Long>) queue(node)).prepareOffer(value, options);
+        offer.setTrace(QueueChecks.traceOf(value));
+        return offer.submit();
+    }
+
+    private void changeByKey(SimNode node) {
+        String key = "key" + (-1 - run.random.nextInt(KEYS));
+        Duration delay = run.oneIn(3) ? Duration.ZERO : Duration.ofNanos(run.upToLeases(2));
+        Instant time = Instant.ofEpochMilli(run.wallClocks.trueMillis()).plus(delay);
+        run.expect(
+                node,
+                switch (run.random.nextInt(3)) {
+                    case 0 -> queue(node).cancelByKey(key);
+                    case 1 -> queue(node).rescheduleByKey(key, delay);
+                    default -> queue(node).rescheduleByKey(key, time);
+                },
+                changed -> {});
     }
 
     private void purge(SimNode node) {
@@ -110,7 +141,7 @@ final class QueueWorkload implements RecipeWorkload {
                 OfferOptions.defaults().key("key" + value).keyRetention(Duration.ofNanos(run.upToLeases(3)));
         run.expect(
                 node,
-                queue(node).offer(value, options),
+                submit(node, value, options),
                 id -> run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id));
     }
 
@@ -147,6 +178,13 @@ final class QueueWorkload implements RecipeWorkload {
     private void checkDelivery(SimNode node, Delivery<Long> delivery) {
         run.note(node.id(), "takes", delivery.toString());
         log.onHandedOver(delivery.id(), delivery.token());
+        String trace = ((Traced) delivery).trace();
+        run.check(
+                trace.isEmpty() || trace.equals(QueueChecks.traceOf(delivery.value())),
+                "TraceFollowsMessage",
+                "%s has the context %s",
+                delivery,
+                trace);
         run.check(
                 log.wasOffered(delivery.id(), delivery.value()), "NoInventedMessage", "%s has a wrong value", delivery);
         run.check(

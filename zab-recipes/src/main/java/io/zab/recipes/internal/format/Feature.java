@@ -20,7 +20,9 @@ public enum Feature {
     DELIVERY_LIMITS(4),
     INSTANCES(4),
     MESSAGE_HISTORY(4),
-    LAPSING_OWNERS(4);
+    LAPSING_OWNERS(4),
+    KEY_CHANGES(5),
+    TRACES(5);
 
     private final int version;
 

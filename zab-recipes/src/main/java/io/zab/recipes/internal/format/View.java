@@ -94,6 +94,10 @@ public sealed interface View {
     @Tag(8)
     record LostItem(ClaimId owner, String name) implements View {}
 
+    /** Precedes the {@link Taken} of a message that has a trace context, from protocol 2 on. */
+    @Tag(140)
+    record Trace(ClaimId take, long id, String trace) implements View {}
+
     // ---- The parts of answers
 
     @Tag(20)

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.node;
 
 import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
@@ -9,7 +10,6 @@ import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.process.queue.QueueReads;
 import io.zab.recipes.internal.state.RecipeParts;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a node's own queues. */
@@ -30,8 +30,13 @@ record NodeQueueReads(RecipeParts parts, Views views) implements QueueReads {
     }
 
     @Override
-    public Set<String> knownKeys(String queue) {
-        return parts.queues().extension().keysOf(queue).keySet();
+    public boolean isRepeat(String queue, String key) {
+        return parts.queues().extension().isRepeat(queue, key);
+    }
+
+    @Override
+    public String traceOf(ClaimId take, long id) {
+        return parts.queues().traces.of(id);
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A client's copy of its own views. It installs all changes of a record before any handle looks at them. */
@@ -32,7 +33,10 @@ final class Mirror implements Views {
 
     private final RemoteHost host;
     private final RecentAnswers recent;
-    private final QueueReads queues = new RemoteQueueReads(this);
+    /** Handlers read it without the monitor. */
+    private final Map<ClaimId, View.Trace> traces = new ConcurrentHashMap<>();
+
+    private final QueueReads queues = new RemoteQueueReads(this, traces);
     private final Map<ClaimId, View.OfClaim> claims = new LinkedHashMap<>();
     private final Map<ClaimId, Map<String, View.OwnedItem>> items = new LinkedHashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
@@ -64,6 +68,7 @@ final class Mirror implements Views {
                 install(view);
             }
         }
+        traces.keySet().retainAll(claims.keySet());
         changedClaims.clear();
         ownerChanges.clear();
         return consistent;
@@ -96,11 +101,14 @@ final class Mirror implements Views {
             own = sessions;
         } else if (view instanceof View.Ended ended) {
             claims.remove(ended.claim());
+            traces.remove(ended.claim());
             changedClaims.add(ended.claim());
         } else if (view instanceof View.OfClaim claim) {
             claims.put(claim.claim(), claim);
             changedClaims.add(claim.claim());
             fetchMissingValue(claim.claim());
+        } else if (view instanceof View.Trace trace) {
+            traces.put(trace.take(), trace);
         } else if (view instanceof View.OwnedItem item) {
             items.computeIfAbsent(item.owner(), any -> new TreeMap<>()).put(item.name(), item);
             ownerChanges.add(new OwnerChange(item.owner(), item.name()));

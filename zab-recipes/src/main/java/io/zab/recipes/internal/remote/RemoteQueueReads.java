@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.remote;
 
 import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
@@ -9,11 +10,11 @@ import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.process.queue.QueueReads;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads queues from a client's recent answers. */
-record RemoteQueueReads(Views views) implements QueueReads {
+record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements QueueReads {
     private static final Duration AGE_MAX = Duration.ofMillis(100);
 
     @Override
@@ -34,10 +35,16 @@ record RemoteQueueReads(Views views) implements QueueReads {
         return views.recent(new Query.QueueLoad(queue, Integer.MAX_VALUE), AGE_MAX);
     }
 
-    /** Returns none, so a forecast counts a repeated offer as a new message. */
+    /** Returns false, so a forecast counts a repeated offer as a new message. */
     @Override
-    public Set<String> knownKeys(String queue) {
-        return Set.of();
+    public boolean isRepeat(String queue, String key) {
+        return false;
+    }
+
+    @Override
+    public String traceOf(ClaimId take, long id) {
+        View.Trace pushed = traces.get(take);
+        return pushed != null && pushed.id() == id ? pushed.trace() : "";
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.zab.recipes.internal.remote;
 
+import io.zab.recipes.internal.format.Frame;
+import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Link;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,6 +19,9 @@ public final class Pipe implements Link {
 
     /** True: nothing arrives. */
     public boolean held;
+
+    /** The protocol version that a hello is changed to. */
+    public int protocol = Frame.PROTOCOL;
 
     public boolean awaitsProcess;
     public long deliveredBytes;
@@ -80,6 +85,14 @@ public final class Pipe implements Link {
         deliveredBytes += frame.length;
         if (frame == END) {
             receiver.onClosed("the link has ended");
+        } else if (protocol != Frame.PROTOCOL && ClientViews.decode(frame) instanceof Frame.Hello hello) {
+            receiver.onFrame(Frames.encode(new Frame.Hello(
+                    protocol,
+                    hello.token(),
+                    hello.application(),
+                    hello.description(),
+                    hello.leaseNanos(),
+                    hello.standby())));
         } else {
             receiver.onFrame(frame);
         }

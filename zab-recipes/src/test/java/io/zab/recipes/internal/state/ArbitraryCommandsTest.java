@@ -23,6 +23,7 @@ import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.FailWithFrames;
 import io.zab.recipes.internal.format.command.InstanceCommand;
 import io.zab.recipes.internal.format.command.JobCommand;
+import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.format.command.LatchCommand;
 import io.zab.recipes.internal.format.command.LockCommand;
 import io.zab.recipes.internal.format.command.NamedWorkerCommand;
@@ -32,6 +33,7 @@ import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Tick;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
 import io.zab.recipes.internal.format.command.UpgradeCommand;
 import io.zab.recipes.internal.format.command.WorkCommand;
@@ -91,6 +93,8 @@ class ArbitraryCommandsTest {
             Map.entry(90, InstanceCommand.class),
             Map.entry(91, FailWithFrames.class),
             Map.entry(92, DeleteBatch.class),
+            Map.entry(104, KeyChange.class),
+            Map.entry(105, TracedOffer.class),
             Map.entry(18, LockCommand.class),
             Map.entry(19, OwnBoundsCommand.class),
             Map.entry(21, NamedWorkerCommand.class)));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.queue.QueueHandle;
+import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.work.WorkOptions;
 import java.io.ByteArrayInputStream;
@@ -28,6 +30,7 @@ class ChargesTest {
             strings = {
                 "messages",
                 "delayed",
+                "traced",
                 "queues",
                 "keys",
                 "counters",
@@ -62,6 +65,11 @@ class ChargesTest {
         return switch (kind) {
             case "messages", "queues" -> queue.offer(new byte[100]);
             case "delayed" -> queue.offer(new byte[100], 0, Duration.ofDays(1));
+            case "traced" -> {
+                var offer = ((QueueHandle<byte[]>) queue).prepareOffer(new byte[100], OfferOptions.defaults());
+                offer.setTrace(name.repeat(7));
+                yield offer.submit();
+            }
             case "keys" -> zab.config().put(name, new byte[100]);
             case "counters" -> zab.counter(name).addAndGet(1000);
             case "namespaces" -> zab.counter(name + ":visits").addAndGet(1000);

@@ -60,7 +60,9 @@ public final class Records {
             new Part<>(90, InstanceCommand.class),
             new Part<>(91, FailWithFrames.class),
             new Part<>(92, DeleteBatch.class),
-            new Part<>(96, UpgradeCommand.class));
+            new Part<>(96, UpgradeCommand.class),
+            new Part<>(104, KeyChange.class),
+            new Part<>(105, TracedOffer.class));
 
     private static final Map<Integer, Part<?>> BY_CODE =
             PARTS.stream().collect(Collectors.toMap(Part::code, Function.identity()));

@@ -311,7 +311,12 @@ final class Connection implements Gateway.Accepted {
         List<View> limited = new ArrayList<>(views.size());
         for (View view : views) {
             if (view instanceof View.Taken taken) {
-                free -= taken.message().value().length;
+                String trace =
+                        caller().protocol() >= 2 ? node.parts().queues().traces.of(taken.id()) : "";
+                if (!trace.isEmpty()) {
+                    limited.add(new View.Trace(taken.claim(), taken.id(), trace));
+                }
+                free -= taken.message().value().length + trace.length();
                 limited.add(free < 0 ? taken.withoutValue() : taken);
             } else {
                 limited.add(view);

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A decoded message with the token of its lease. Any thread. */
-class Leased<T> implements Delivery<T> {
+class Leased<T> implements Delivery<T>, Traced {
     private final QueueRequests queue;
     private final Lease session;
     private final long id;
@@ -51,6 +51,11 @@ class Leased<T> implements Delivery<T> {
     @Override
     public long token() {
         return token;
+    }
+
+    @Override
+    public String trace() {
+        return queue.process.views().queues().traceOf(take, id);
     }
 
     @Override

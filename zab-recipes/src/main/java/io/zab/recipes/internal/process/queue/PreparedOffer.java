@@ -8,10 +8,10 @@ import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.VersionGate;
 import java.util.HashSet;
 import java.util.List;
@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An encoded, valid offer that has not been submitted. Any thread that does not hold the monitor. */
-public final class PreparedOffer {
+/** An encoded offer. */
+public final class PreparedOffer extends PreparedRequest {
     record Key(String value, long retentionNanos, int maxKeys) {}
 
     /**
@@ -31,54 +31,80 @@ public final class PreparedOffer {
      */
     public record Forecast(int accepted, @Nullable Refusal refusal, boolean consumed) {}
 
-    private final QueueRequests requests;
-    private final RecipeProcess process;
-    private final QueueCommand.Offer offer;
+    private final KeyOrder order;
     private final @Nullable Key key;
-    private final @Nullable Long timeMillis;
+    private QueueCommand.Offer offer;
+    private @Nullable Long timeMillis;
+    private String trace = "";
 
-    PreparedOffer(QueueRequests requests, QueueCommand.Offer offer, @Nullable Key key, @Nullable Long timeMillis) {
-        this.requests = requests;
-        this.process = requests.process;
+    PreparedOffer(
+            QueueRequests requests,
+            KeyOrder order,
+            QueueCommand.Offer offer,
+            @Nullable Key key,
+            @Nullable Long timeMillis) {
+        super(requests);
+        this.order = order;
         this.offer = offer;
         this.key = key;
         this.timeMillis = timeMillis;
     }
 
-    /** Returns the queue's name, including its namespace. */
-    public String queue() {
-        return offer.queue();
+    @Override
+    public @Nullable String key() {
+        return key == null ? null : key.value();
     }
 
     public int valueBytes() {
         return offer.value().length;
     }
 
-    /** Estimates the heap that the message takes, here or in its queue. */
+    @Override
     public long heapBytes() {
         return Charges.ofRow(queue()) + valueBytes() + (key == null ? 0 : Charges.ofOfferKey(queue(), key.value()));
     }
 
+    /** Returns the sender's trace context; empty if there is none. */
+    public String trace() {
+        return trace;
+    }
+
+    /** Sets the trace context. The offer goes without it rather than fail or wait for it. */
+    public void setTrace(String context) {
+        trace = context;
+    }
+
+    /** Gives the offer the delay or time of a later change that reschedules its message. */
+    public void scheduleAs(PreparedChange later) {
+        long delayNanos = later.command instanceof KeyChange.Delay delay ? delay.delayNanos() : 0;
+        offer = new QueueCommand.Offer(queue(), offer.bounds(), offer.priority(), delayNanos, offer.value());
+        timeMillis = later.command instanceof KeyChange.DeliverAt timed ? timed.time() : null;
+    }
+
     private byte[] encode(QueueCommand.Offer named, boolean ownBounds, @Nullable Key sent) {
+        if (isTraced()) {
+            byte[] record = Records.encode(QueueRecords.traced(named, sent, timeMillis, trace));
+            if (record.length <= process.settings().payloadBytesMax().getAsInt()) {
+                return record;
+            }
+        }
         return Records.encode(QueueRecords.offer(named, ownBounds, sent, timeMillis));
     }
 
-    /** Submits the offer with the propose timeout. */
+    private boolean isTraced() {
+        return !trace.isEmpty() && process.gate(Feature.TRACES).isOpen();
+    }
+
+    @Override
     public CompletableFuture<Long> submit() {
-        if (key == null && timeMillis == null) {
+        if (key == null && timeMillis == null && !isTraced()) {
             return requests.versionOne.offer(offer);
         }
         byte[] record = encode(offer, true, key);
-        return process.operation(completion -> process.proposeOrWait(record, completion), Long.class::cast);
+        return process.operation(completion -> order.propose(this, record, completion), Long.class::cast);
     }
 
-    /**
-     * Submits the offer without a deadline, so that its outcome is not unknown while the node runs. The offer must be
-     * {@linkplain #isSupported supported}.
-     *
-     * @param unbounded whether the offer may exceed the queue's bounds
-     * @return the message's id or a {@link Refusal}. If the node rejects the request, the future has already failed
-     */
+    @Override
     public CompletableFuture<?> submitWithoutDeadline(MountHost.Lane lane, boolean unbounded) {
         Bounds bounds = unbounded
                 ? new Bounds(
@@ -93,29 +119,15 @@ public final class PreparedOffer {
         return process.host().proposeWithoutDeadline(encode(offer.with(named), ownBounds, sent), lane);
     }
 
-    /** Returns whether the mount version that a key or a time needs is active, and otherwise asks for it. */
-    public boolean isSupported() {
-        VersionGate gate = gate();
-        if (gate == null || gate.isOpen()) {
-            return true;
-        }
-        process.host().requestVersion();
-        return false;
-    }
-
-    /** Returns whether the offer stays unsupported until an operator acts. */
-    public boolean isHeld() {
-        VersionGate gate = gate();
-        return gate != null && gate.isHeld();
-    }
-
-    private @Nullable VersionGate gate() {
+    @Override
+    @Nullable
+    VersionGate gate() {
         return timeMillis != null
                 ? process.gate(Feature.TIMED_OFFERS)
                 : key != null ? process.gate(Feature.OFFER_KEYS) : null;
     }
 
-    /** Returns why the offer is not supported. */
+    @Override
     public String describeUnsupported() {
         return "offers with a key or a time are unavailable, because "
                 + process.host().describeInactiveVersion();
@@ -146,7 +158,6 @@ public final class PreparedOffer {
         View.QueueLoad load =
                 answer.first(View.QueueLoad.class).orElse(new View.QueueLoad(0, 0, 0, false, Long.MAX_VALUE));
         return first.process.callLocked(() -> {
-            Set<String> known = queues.knownKeys(first.queue());
             Set<String> added = new HashSet<>();
             long messages = load.messages() + messagesAhead;
             long bytes = load.bytes() + bytesAhead;
@@ -156,7 +167,8 @@ public final class PreparedOffer {
             int accepted = 0;
             while (refusal == null && accepted < offers.size()) {
                 PreparedOffer next = offers.get(accepted);
-                if (next.key == null || (!known.contains(next.key.value()) && added.add(next.key.value()))) {
+                if (next.key == null
+                        || (!queues.isRepeat(first.queue(), next.key.value()) && added.add(next.key.value()))) {
                     long times = accepted == 0 ? 1 : weight;
                     messages += times;
                     bytes += times * next.valueBytes();

@@ -13,6 +13,7 @@ import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
+import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.process.Lease;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     private final RecipeProcess process;
     private final Consumers consumers;
+    private final KeyOrder order;
     private final Scope scope;
     private final String name;
     private final Codec<T> codec;
@@ -65,6 +68,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     public QueueHandle(
             RecipeProcess process,
             Consumers consumers,
+            KeyOrder order,
             Scope scope,
             String name,
             Codec<T> codec,
@@ -72,6 +76,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         Checks.require(Checks.name("name", name));
         this.process = process;
         this.consumers = consumers;
+        this.order = order;
         this.scope = scope;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
@@ -91,8 +96,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Long> offer(T value, OfferOptions options) {
+        return unlessInvalid(() -> prepareOffer(value, options).submit());
+    }
+
+    private static <R> CompletableFuture<R> unlessInvalid(Supplier<CompletableFuture<R>> call) {
         try {
-            return prepareOffer(value, options).submit();
+            return call.get();
         } catch (NotAppliedException | IllegalArgumentException invalid) {
             return ZabFuture.failed(invalid);
         }
@@ -120,14 +129,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         String key = options.key().orElse(null);
         Long millis = time == null ? null : toMillis(time);
         if (key == null) {
-            return new PreparedOffer(requests, offer, null, millis);
+            return new PreparedOffer(requests, order, offer, null, millis);
         }
         long retentionNanos = Checks.nanos(options.keyRetention());
         Refusal badKey = OwnBoundsCommand.checkKey(key, retentionNanos);
         if (badKey != null) {
             throw badKey.toException();
         }
-        return new PreparedOffer(requests, offer, new PreparedOffer.Key(key, retentionNanos, maxKeys), millis);
+        return new PreparedOffer(requests, order, offer, new PreparedOffer.Key(key, retentionNanos, maxKeys), millis);
     }
 
     private static @Nullable Refusal checkTime(@Nullable Instant time, Duration delay) {
@@ -148,6 +157,41 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     @Override
     public CompletableFuture<Boolean> cancel(long id) {
         return process.submit(null, new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> cancelByKey(String key) {
+        return unlessInvalid(() -> prepareCancel(key).submit());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> rescheduleByKey(String key, Duration delay) {
+        return unlessInvalid(() -> prepareReschedule(key, delay).submit());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> rescheduleByKey(String key, Instant time) {
+        return unlessInvalid(() -> prepareReschedule(key, time).submit());
+    }
+
+    public PreparedChange prepareCancel(String key) {
+        return prepare(new KeyChange.Cancel(name, key));
+    }
+
+    public PreparedChange prepareReschedule(String key, Duration delay) {
+        long nanos = Checks.nanos(delay);
+        Checks.require(Checks.delay("delay", nanos));
+        return prepare(new KeyChange.Delay(name, key, nanos));
+    }
+
+    public PreparedChange prepareReschedule(String key, Instant time) {
+        Checks.require(checkTime(Objects.requireNonNull(time, "time"), Duration.ZERO));
+        return prepare(new KeyChange.DeliverAt(name, key, toMillis(time)));
+    }
+
+    private PreparedChange prepare(KeyChange change) {
+        Checks.require(Checks.name("key", Objects.requireNonNull(change.key(), "key")));
+        return new PreparedChange(requests, order, change);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.zab.recipes.internal.process.queue;
 
 import io.zab.recipes.internal.format.Answer;
+import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a queue's handle reads before it proposes. No guarantee may depend on the answers. Any thread. */
@@ -20,8 +20,11 @@ public interface QueueReads {
     /** Returns the answer to {@link Query.QueueLoad}. */
     Answer load(String queue);
 
-    /** Returns the queue's offer keys that this process knows. The caller holds the monitor. */
-    Set<String> knownKeys(String queue);
+    /** Returns whether this process knows that an offer with the key would add nothing. The caller holds the monitor. */
+    boolean isRepeat(String queue, String key);
+
+    /** Returns the trace context of a message that this process has leased; empty if it has none. */
+    String traceOf(ClaimId take, long id);
 
     /** Predicts whether the queue may take more memory. The caller holds the monitor. */
     @Nullable

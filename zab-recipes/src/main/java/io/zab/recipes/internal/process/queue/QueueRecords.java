@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
+import io.zab.recipes.internal.format.command.TracedOffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,5 +66,14 @@ final class QueueRecords {
             return new TimedOfferCommand.Offer(offer, timeMillis);
         }
         return ownBounds ? new OwnBoundsCommand.Offer(offer) : offer;
+    }
+
+    /** Returns an offer with a trace context. The caller has checked that its version is active. */
+    static Command traced(
+            QueueCommand.Offer offer, PreparedOffer.@Nullable Key key, @Nullable Long timeMillis, String trace) {
+        var keyed = key == null
+                ? new OwnBoundsCommand.KeyedOffer(offer, "", 0, 0)
+                : new OwnBoundsCommand.KeyedOffer(offer, key.value(), key.retentionNanos(), key.maxKeys());
+        return new TracedOffer(keyed, timeMillis == null ? TracedOffer.NO_TIME : timeMillis, trace);
     }
 }

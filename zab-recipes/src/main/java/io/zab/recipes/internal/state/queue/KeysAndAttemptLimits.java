@@ -20,6 +20,9 @@ import java.util.Map;
  * its message has left the queue.
  */
 public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
+    /** In place of a retention, from mount version 5 on: the key names its message until an offer takes it over. */
+    private static final long RELEASED = -1;
+
     record OfferKey(String queue, String key, long retentionNanos) {}
 
     private final QueueState queues;
@@ -47,6 +50,16 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         return ids.getOrDefault(queue, Map.of());
     }
 
+    /** Returns whether an offer with this key would add nothing. */
+    public boolean isRepeat(String queue, String key) {
+        Long id = keysOf(queue).get(key);
+        return id != null && !isReleased(id);
+    }
+
+    private boolean isReleased(long id) {
+        return keys.require(id).retentionNanos() == RELEASED;
+    }
+
     @Override
     protected RecipeState<?> extension() {
         return queues.attempts;
@@ -69,7 +82,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         String queue = keyed.offer().queue();
         Map<String, Long> known = keysOf(queue);
         Long first = known.get(keyed.key());
-        if (first != null) {
+        if (first != null && !isReleased(first)) {
             return first;
         }
         Refusal refusal = OwnBoundsCommand.checkKey(keyed.key(), keyed.retentionNanos());
@@ -77,12 +90,15 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
             return refusal;
         }
         // Forgetting a key early instead would let a retry duplicate its message.
-        if (known.size() >= keyed.maxKeys()) {
+        if (first == null && known.size() >= keyed.maxKeys()) {
             return Refusal.limit(Kind.QUEUE.named(queue) + " remembers " + known.size() + " offer keys, and maxKeys is "
                     + keyed.maxKeys() + ". Try again later, raise maxKeys, or shorten the key retention");
         }
         Object result = queues.offer(keyed.offer(), false, Charges.ofOfferKey(queue, keyed.key()));
         if (result instanceof Long id) {
+            if (first != null) {
+                forget(first);
+            }
             OfferKey row = new OfferKey(queue, keyed.key(), keyed.retentionNanos());
             keys.put(id, row);
             index(id, row);
@@ -94,10 +110,20 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         ids.computeIfAbsent(row.queue(), any -> new HashMap<>()).put(row.key(), id);
     }
 
+    /** Lets the next offer with a message's key add a message. */
+    void release(long id) {
+        OfferKey row = keys.require(id);
+        if (queues.messages().get(id) == null) {
+            forget(id);
+        } else {
+            keys.put(id, new OfferKey(row.queue(), row.key(), RELEASED));
+        }
+    }
+
     void onMessageRemoved(long id) {
         OfferKey row = keys.get(id);
-        if (row != null && row.retentionNanos() == 0) {
-            onTimer(id);
+        if (row != null && (row.retentionNanos() == 0 || isReleased(id))) {
+            forget(id);
         } else if (row != null) {
             state.timers().start(this, id, row.retentionNanos());
         }
@@ -106,7 +132,12 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
     /** A key's retention has run out. */
     @Override
     protected void onTimer(long id) {
+        forget(id);
+    }
+
+    private void forget(long id) {
         OfferKey row = keys.require(id);
+        state.timers().cancel(this, id);
         keys.remove(id);
         ids.computeIfPresent(row.queue(), (queue, known) -> {
             known.remove(row.key());
@@ -150,8 +181,7 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
                 (queue, id) -> {
                     boolean retained = keys.get(id) != null && queues.messages().get(id) == null;
                     if (retained) {
-                        state.timers().cancel(this, id);
-                        onTimer(id);
+                        forget(id);
                     }
                     return retained;
                 });

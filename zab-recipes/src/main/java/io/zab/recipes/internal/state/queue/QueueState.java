@@ -52,6 +52,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     public final TimedOffers timedOffers;
     public final DeliveryLimits limits;
     public final MessageHistory history;
+    public final MessageTraces traces;
     private final DeathListener deaths;
     private final KeysAndAttemptLimits extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
@@ -80,6 +81,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
         history = new MessageHistory(state, this);
+        traces = state.add(new MessageTraces(state, this));
+        state.add(new KeyChanges(state, this));
         this.deaths = deaths;
         state.addOverhead(queues, Charges.ROW_BYTES);
     }
@@ -322,13 +325,14 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return indexes.computeIfAbsent(queue, any -> new QueueIndex());
     }
 
-    /** Replaces or deletes a message. Its timer and its take, if it has them, end. */
+    /** Replaces or deletes a message. Its timer, its delivery time and its take, if it has them, end. */
     private void replace(long id, @Nullable Message next) {
         Message old = messages.get(id);
         if (old != null) {
             index(old.queue()).remove(id, old);
             changed.add(old.queue());
             state.timers().cancel(this, id);
+            timedOffers.forget(id);
             if (takers.remove(old.taker()) != null) {
                 attempts.onLeaseEnded(id, old);
                 attempts.onTakeEnded(old.taker());
@@ -340,7 +344,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
             messages.remove(id);
             extension.onMessageRemoved(id);
             attempts.forget(id);
-            timedOffers.forget(id);
+            traces.forget(id);
             history.onRemoved(id);
         } else {
             messages.put(id, next);
@@ -414,7 +418,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         queues.rows().forEach(row -> recheck(row.key()));
     }
 
-    private void requeue(long id, int attemptsSoFar, long delayNanos) {
+    void requeue(long id, int attemptsSoFar, long delayNanos) {
         Message message = messages.require(id);
         Status status = delayNanos > 0 ? Status.DELAYED : Status.READY;
         replace(id, message.unleased(status, attemptsSoFar));
@@ -531,8 +535,11 @@ public final class QueueState extends RecipeState<QueueCommand> {
     protected Inventory inventory() {
         return new Inventory(
                 Category.MESSAGES,
-                () -> messages.items((id, message, bytes) ->
-                        new Inventory.Item(message.queue(), id, bytes, message.status() != Status.LEASED)),
+                () -> {
+                    var traced = traces.charges();
+                    return messages.items((id, message, bytes) -> new Inventory.Item(
+                            message.queue(), id, bytes + traced.applyAsLong(id), message.status() != Status.LEASED));
+                },
                 (queue, id) -> cancel(queue, id) || ifDead(queue, id, () -> replace(id, null)));
     }
 }

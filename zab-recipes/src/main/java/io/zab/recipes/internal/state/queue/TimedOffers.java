@@ -62,11 +62,16 @@ public final class TimedOffers extends RecipeState<TimedOfferCommand> {
     private Object holdUntil(long time, Object offerResult) {
         long id = state.zxid();
         if (offerResult.equals(id)) {
-            queues.setStatus(id, Message.Status.DELAYED);
-            times.put(id, time);
-            pending.add(new Due(time, id));
+            hold(id, time);
         }
         return offerResult;
+    }
+
+    /** Delays a message that is not leased, in place of its earlier delay or time. */
+    void hold(long id, long time) {
+        queues.setStatus(id, Message.Status.DELAYED);
+        times.put(id, time);
+        pending.add(new Due(time, id));
     }
 
     void forget(long id) {
