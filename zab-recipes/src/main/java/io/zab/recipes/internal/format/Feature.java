@@ -22,7 +22,8 @@ public enum Feature {
     MESSAGE_HISTORY(4),
     LAPSING_OWNERS(4),
     KEY_CHANGES(5),
-    TRACES(5);
+    TRACES(5),
+    SEPARATE_TOKENS(5);
 
     private final int version;
 

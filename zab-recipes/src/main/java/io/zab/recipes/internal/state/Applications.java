@@ -3,19 +3,29 @@ package io.zab.recipes.internal.state;
 import io.zab.Codec;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.Announce;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The application of each session that has announced one. A session gets no claims while its application has a session
  * that announced another namespace earlier. Otherwise a deploy that changes the namespace would grant each lock twice.
+ *
+ * <p>Tokens share the names of applications, but must not lock each other out. So from version 5, the earlier session
+ * counts only if its token permits the later one's namespace, or the later one's token lists its namespace.
  */
 public final class Applications extends RecipeState<Announce> {
 
@@ -26,8 +36,12 @@ public final class Applications extends RecipeState<Announce> {
                     Codec.records(Row.class),
                     (session, row) -> row.application().charge())
             .optional();
-    /** Caches {@link #checkNamespace} by session. */
+    /** The sessions by application. No set is empty. */
+    private final Map<Application, Set<Long>> sessions = new HashMap<>();
+    /** Caches {@link #checkNamespace} by session. Queries fill it too, so it must never be out of date. */
     private final Map<Long, Optional<Refusal>> checked = new TreeMap<>();
+
+    private int checkedVersion;
 
     Applications(ReplicatedState state) {
         super(state, Announce.class);
@@ -38,13 +52,10 @@ public final class Applications extends RecipeState<Announce> {
         return row == null ? Application.UNNAMED : row.application();
     }
 
-    public boolean hasSession(Application application) {
-        for (var row : rows.rows()) {
-            if (row.value().application().isSameAs(application)) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether the application has a session that counts for the recipe with this full name. */
+    public boolean hasSession(Application application, String name) {
+        return sessionsOf(application::isSameAs)
+                .anyMatch(session -> mayAffect(session, NamespaceUsage.namespaceOf(name)));
     }
 
     @Override
@@ -62,6 +73,7 @@ public final class Applications extends RecipeState<Announce> {
         state.markChangedClient(state.proposer());
         if (rows.get(session) == null) {
             rows.put(session, new Row(application, state.zxid()));
+            index(session);
             new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.onAnnounced(claim));
         }
         return true;
@@ -70,47 +82,80 @@ public final class Applications extends RecipeState<Announce> {
     /** Checks that no earlier session of this session's application has another namespace. */
     public @Nullable Refusal checkNamespace(long session) {
         Row own = rows.get(session);
-        return own == null
-                ? null
-                : checked.computeIfAbsent(session, any -> findConflict(own)).orElse(null);
+        if (own == null) {
+            return null;
+        }
+        if (checkedVersion != state.version()) {
+            checkedVersion = state.version();
+            forgetChecks();
+        }
+        return checked.computeIfAbsent(session, any -> findConflict(own, namespacesOf(session)))
+                .orElse(null);
     }
 
     /** Like {@link #checkNamespace(long)}, but also predicts the result for a session that has not announced itself. */
     public @Nullable Refusal checkNamespace(long session, Application application) {
         return rows.get(session) != null
                 ? checkNamespace(session)
-                : findConflict(new Row(application, Long.MAX_VALUE)).orElse(null);
+                : findConflict(new Row(application, Long.MAX_VALUE), List.of()).orElse(null);
     }
 
-    private Optional<Refusal> findConflict(Row own) {
+    /** @param listed the namespaces that the session's token lists */
+    private Optional<Refusal> findConflict(Row own, List<String> listed) {
         Application mine = own.application();
-        for (var row : rows.rows()) {
-            Application other = row.value().application();
-            if (row.value().zxid() < own.zxid()
-                    && mine.isSameAs(other)
-                    && !mine.namespace().equals(other.namespace())) {
-                int peer =
-                        Objects.requireNonNull(state.sessions().get(row.key())).peer();
-                return Optional.of(new Refusal(
+        return sessionsOf(other -> mine.isSameAs(other) && !mine.namespace().equals(other.namespace()))
+                .filter(other -> rows.require(other).zxid() < own.zxid())
+                .filter(other -> mayAffect(other, mine.namespace())
+                        || listed.contains(of(other).namespace()))
+                .min(Comparator.naturalOrder())
+                .map(other -> new Refusal(
                         Refusal.Cause.IN_USE,
                         mine.describe() + " has the namespace " + Checks.quote(mine.namespace()) + " on this node, but "
-                                + Checks.quote(other.namespace()) + " on peer " + Peers.label(peer)
+                                + Checks.quote(of(other).namespace()) + " on peer " + Peers.label(peerOf(other))
                                 + ", so their locks would not exclude each other. Stop the older instances, or give"
                                 + " separate deployments different names with zab.application"));
-            }
-        }
-        return Optional.empty();
+    }
+
+    private Stream<Long> sessionsOf(Predicate<Application> condition) {
+        return sessions.entrySet().stream()
+                .filter(each -> condition.test(each.getKey()))
+                .flatMap(each -> each.getValue().stream());
+    }
+
+    /** Returns whether a session counts in a namespace. From version 5, a client counts only where its token has rights. */
+    private boolean mayAffect(long session, String namespace) {
+        List<String> listed = namespacesOf(session);
+        return !state.has(Feature.SEPARATE_TOKENS) || listed.isEmpty() || listed.contains(namespace);
+    }
+
+    private List<String> namespacesOf(long session) {
+        return state.clients().namespacesOf(peerOf(session));
+    }
+
+    private int peerOf(long session) {
+        return Objects.requireNonNull(state.sessions().get(session)).peer();
+    }
+
+    void forgetChecks() {
+        checked.clear();
+    }
+
+    private void index(long session) {
+        sessions.computeIfAbsent(of(session), any -> new TreeSet<>()).add(session);
     }
 
     @Override
     protected void onSessionEnded(long session) {
+        sessions.computeIfPresent(of(session), (any, ids) -> ids.remove(session) && ids.isEmpty() ? null : ids);
         rows.remove(session);
-        checked.clear();
+        forgetChecks();
     }
 
     @Override
     protected void reindex() {
-        checked.clear();
+        sessions.clear();
+        rows.rows().forEach(row -> index(row.key()));
+        forgetChecks();
     }
 
     @Override

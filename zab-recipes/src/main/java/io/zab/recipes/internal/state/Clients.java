@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.PeerId;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.Result;
@@ -53,7 +54,7 @@ public final class Clients extends RecipeState<ClientCommand> {
             new Table<>(Codec.records(Numbered.class), Codec.records(Result.class), (command, result) -> 0);
 
     /** One row at most, with key 0. */
-    private final Table<Long, Long> lastId = new Table<>(Codec.longs(), Codec.longs(), (key, id) -> 0);
+    final Table<Long, Long> lastId = new Table<>(Codec.longs(), Codec.longs(), (key, id) -> 0);
 
     private final Map<String, Integer> ids = new TreeMap<>();
     private final Map<String, Integer> namesakes = new TreeMap<>();
@@ -81,6 +82,12 @@ public final class Clients extends RecipeState<ClientCommand> {
         }
         Row row = get(peer);
         return row == null ? 0 : row.server();
+    }
+
+    /** Returns the namespaces that a peer's token lists. A node lists none, and neither does a token that permits all. */
+    List<String> namespacesOf(int peer) {
+        Row row = get(peer);
+        return row == null ? List.of() : row.namespaces();
     }
 
     /** Returns the nodes that have clients. */
@@ -123,7 +130,7 @@ public final class Clients extends RecipeState<ClientCommand> {
     private Object attach(ClientCommand.Attach attach) {
         Integer known = ids.get(attach.key());
         Row old = known == null ? null : get(known);
-        long id = known != null ? known : Objects.requireNonNullElse(lastId.get(0L), (long) PeerId.MAX) + 1;
+        long id = known != null ? known : nextId();
         if (old == null) {
             if (id > Integer.MAX_VALUE
                     || namesakes.getOrDefault(attach.namespaces().toString(), 0) >= NAMESAKES_MAX) {
@@ -135,6 +142,8 @@ public final class Clients extends RecipeState<ClientCommand> {
             return DETACHED;
         } else if (!covers(attach.namespaces(), old.namespaces())) {
             return FEWER_NAMESPACES;
+        } else if (!attach.namespaces().equals(old.namespaces())) {
+            state.applications().forgetChecks();
         }
         state.timers().cancel(this, id);
         replace(
@@ -145,6 +154,15 @@ public final class Clients extends RecipeState<ClientCommand> {
                         state.proposer(),
                         attach.generation(),
                         old == null ? 0 : old.applied()));
+        return id;
+    }
+
+    /** From version 5 the ids wrap around, so that one token's clients cannot use them up. */
+    private long nextId() {
+        long id = Objects.requireNonNullElse(lastId.get(0L), (long) PeerId.MAX);
+        do {
+            id = id >= Integer.MAX_VALUE && state.has(Feature.SEPARATE_TOKENS) ? PeerId.MAX + 1 : id + 1;
+        } while (rows.get(id) != null);
         return id;
     }
 

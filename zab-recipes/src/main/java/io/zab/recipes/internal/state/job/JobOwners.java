@@ -44,7 +44,7 @@ final class JobOwners {
         if (refusal == null || !mayLapse(job, origin)) {
             return refusal;
         }
-        return state.applications().hasSession(ownerOf(job))
+        return state.applications().hasSession(ownerOf(job), job)
                 ? Refusal.conflict(refusal.message() + ", or stop its instances")
                 : null;
     }

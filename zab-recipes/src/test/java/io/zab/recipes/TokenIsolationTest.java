@@ -1,0 +1,114 @@
+package io.zab.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.recipes.internal.ScriptedClient;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Application;
+import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.node.gateway.Rights;
+import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.Schedule;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tokens with different namespaces share application names, but none of them locks another one out. */
+class TokenIsolationTest {
+    private ScriptedCluster cluster = new ScriptedCluster();
+
+    /** Starts an instance with a default name. The token lists its namespaces, separated by spaces. */
+    private ScriptedClient start(String token, String application, String namespace) {
+        cluster.tokens.put(token, rights(token));
+        ScriptedClient client = cluster.connect(2, token);
+        client.zab.process().setApplication(new Application(application, "", namespace));
+        client.zab.process().setOrigin(new Origin(false));
+        return client;
+    }
+
+    private static Rights rights(String namespaces) {
+        return new Rights(namespaces, List.of(namespaces.split(" ")), List.of(Rights.ANY), 100);
+    }
+
+    private void lock(Engine zab, String name) {
+        cluster.await(cluster.await(zab.lock(name).acquire()).release());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"staging, prod", "staging shared, prod shared", "staging, *"})
+    void earlierInstanceDoesNotLockOutANamespaceBeyondItsToken(String staging, String prod) {
+        lock(start(staging, "orders", "staging").zab, "staging:a");
+        lock(start(prod, "orders", "prod").zab, "prod:a");
+    }
+
+    @Test
+    void clientDoesNotLockOutANodeWithAnotherNamespace() {
+        lock(start("staging", "orders", "staging").zab, "staging:a");
+        cluster.zab(3).process().setApplication(new Application("orders", "", "prod"));
+        lock(cluster.zab(3), "prod:a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old new, old new", "old new, new", "old, old new", "*, new"})
+    void changeOfNamespaceIsRefusedIfATokenSpansBoth(String earlier, String later) {
+        lock(start(earlier, "orders", "old").zab, "old:a");
+        Engine next = start(later, "orders", "new").zab;
+        assertThatThrownBy(() -> lock(next, "new:a")).hasMessageContaining("would not exclude each other");
+    }
+
+    @Test
+    void tokenThatGainsTheNewNamespaceGuardsTheChangeOnEveryNode() throws IOException {
+        lock(start("old", "orders", "old").zab, "old:a");
+        Engine next = start("new", "orders", "new").zab;
+        lock(next, "new:a");
+
+        cluster.tokens.put("old", rights("old new"));
+        cluster.node(2).gateway().recheckTokens();
+        cluster.advance(Duration.ofSeconds(5));
+        cluster.node(3).catchUpBySnapshot();
+        assertThatThrownBy(() -> lock(next, "new:a")).hasMessageContaining("would not exclude each other");
+        assertThat(cluster.node(3).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    @Test
+    void upgradeAdmitsAnInstanceThatVersion4LockedOut() {
+        cluster = ScriptedCluster.atVersion(4);
+        lock(start("staging", "orders", "staging").zab, "staging:a");
+        Engine prod = start("prod", "orders", "prod").zab;
+        assertThatThrownBy(() -> lock(prod, "prod:a")).hasMessageContaining("would not exclude each other");
+
+        cluster.completeUpgrade();
+        lock(prod, "prod:a");
+    }
+
+    @Test
+    void namesakeWithAnotherTokenDoesNotKeepAJobFromItsRenamedOwner() {
+        ScriptedClient old = start("prod", "orders", "prod");
+        deploy(old);
+        ScriptedClient renamed = start("prod", "checkout", "prod");
+        deploy(renamed);
+        lock(start("staging", "orders", "staging").zab, "staging:a");
+        assertThat(ownerOfJob()).isEqualTo("orders");
+
+        old.zab.process().close("the client is closed");
+        old.zab.process().endSession();
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(ownerOfJob()).isEqualTo("checkout");
+    }
+
+    private void deploy(ScriptedClient client) {
+        client.zab
+                .job("prod:report", Schedule.every(Duration.ofDays(1)), JobOptions.defaults())
+                .run(run -> {});
+        cluster.advance(Duration.ofSeconds(1));
+    }
+
+    private String ownerOfJob() {
+        return cluster.node(1).recipes.parts().jobs().ownerOf("prod:report").name();
+    }
+}
