@@ -77,7 +77,10 @@ public sealed interface View {
         }
     }
 
-    /** @param revoked whether the job's current run is being released by force */
+    /**
+     * @param place how many steps of 50 ms the runner waits for others to start a run
+     * @param revoked whether the job's current run is being released by force
+     */
     @Tag(6)
     record Runner(
             ClaimId claim,
@@ -86,7 +89,10 @@ public sealed interface View {
             int place,
             boolean revoked,
             Optional<JobRow.Run> givenBack)
-            implements OfClaim {}
+            implements OfClaim {
+        /** Keeps the wait below a second, which is the shortest {@code startWithin}. Older servers send later places. */
+        public static final int LAST_PLACE = 14;
+    }
 
     @Tag(7)
     record OwnedItem(ClaimId owner, String name, long id, long token, boolean revoked) implements View {}

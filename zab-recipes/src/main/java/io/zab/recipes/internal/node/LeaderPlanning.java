@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
 final class LeaderPlanning implements StateListener {
@@ -30,11 +31,15 @@ final class LeaderPlanning implements StateListener {
     /** Leaves most of the control lane to releases and session commands. */
     private static final int PLANS_IN_FLIGHT_MAX = 64;
 
+    /** Planning visits every worker. So a group collects its changes for a millisecond per this many workers. */
+    private static final int WORKERS_PER_MILLISECOND = 32;
+
     private final RecipeNode node;
     private final RecipeProcess process;
     private final WorkState work;
     private final Set<String> dirty = new LinkedHashSet<>();
     private final Set<String> inFlight = new HashSet<>();
+    private final Set<String> collecting = new HashSet<>();
     /** For each group, when planning began to wait for suspected workers to refute their suspicions. */
     private final Map<String, Long> deferredSince = new HashMap<>();
     /** The workers that are left out of balancing. */
@@ -84,6 +89,19 @@ final class LeaderPlanning implements StateListener {
     }
 
     private void replan(String group) {
+        GroupIndex index = work.indexes().get(group);
+        long millis = index == null || !node.isLeading() ? 0 : index.workers.size() / WORKERS_PER_MILLISECOND;
+        if (millis == 0) {
+            markDirty(group);
+        } else if (collecting.add(group)) {
+            process.scheduler().after(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+                collecting.remove(group);
+                markDirty(group);
+            });
+        }
+    }
+
+    private void markDirty(String group) {
         // A group with a plan in flight is planned again when that plan completes.
         if (node.isLeading() && !inFlight.contains(group)) {
             dirty.add(group);
@@ -132,6 +150,7 @@ final class LeaderPlanning implements StateListener {
                         (result, failure) -> process.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
                             inFlight.remove(group);
                             replan(group);
+                            schedulePlan();
                         }));
     }
 

@@ -42,10 +42,6 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Each runner waits this much longer than the one before it, so that usually only one proposes a start. */
-    private static final long STAGGER_MILLIS = 50;
-
-    private static final int STAGGER_PLACES_MAX = 4;
     /** Bounds the threads that tasks which never return can use up. */
     private static final int ABANDONED_MAX = 8;
 
@@ -89,6 +85,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     private final Scope scope;
     private final Occurrences occurrences;
     private final RunSupervisor supervisor;
+    private final Turn turn = new Turn();
     private final SharedResult<Void> stopped;
     private final long initialDelayEnd;
     private Membership membership = Membership.ABSENT;
@@ -287,8 +284,10 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
                 || session == null
                 || session.isSuspected()
                 || !schedule.equals(view.scheduleInForce())) {
+            turn.withdraw();
             return;
         }
+        turn.follow(view, process.scheduler().now());
         int abandoned = supervisor.abandonedTasks();
         if (abandoned >= ABANDONED_MAX) {
             jobs.warnOfDelay(
@@ -300,7 +299,9 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         long initialWait = initialDelayEnd - process.scheduler().now();
         JobRow.Run last = job.past().run();
         JobRow.Run givenBack = view.givenBack().orElse(null);
-        if (initialWait > 0 && !agenda.triggered()) {
+        if (turn.isAwaited(process.scheduler().now())) {
+            alarm = process.scheduler().at(turn.beginsAt(), this::advance);
+        } else if (initialWait > 0 && !agenda.triggered()) {
             alarm = process.scheduler().after(initialWait, this::advance);
         } else if (!agenda.paused()
                 && job.past().outcome() == Outcome.INTERRUPTED
@@ -313,8 +314,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
         } else if (agenda.triggered()) {
             startExtraRun(job, Cause.TRIGGER, now);
         } else if (!agenda.paused()) {
-            long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, view.place());
-            long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
+            long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + turn.delayMillis();
             if (wait > 0 && confirmed == job.revision() && confirmedAt <= now && schedule.equals(agenda.schedule())) {
                 alarm = process.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
             } else {
@@ -389,7 +389,7 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
             jobs.clock.remeasureSoon();
             endStep(replanNotBefore - steady);
         } else {
-            replanNotBefore = steady + SLOW_RETRY_NANOS;
+            replanNotBefore = turn.request(steady) ? steady + SLOW_RETRY_NANOS : replanNotBefore;
             propose(new JobCommand.Plan(claimId(), job.revision(), decision.next()), job);
         }
     }
@@ -399,6 +399,10 @@ public final class LocalRunner extends Claim implements JobRunner, BackgroundWor
     }
 
     private void propose(byte[] record, JobRow basis) {
+        if (!turn.request(process.scheduler().now())) {
+            endStep(0);
+            return;
+        }
         step = Step.PROPOSING;
         supervisor.setStarting(claimId());
         process.host().propose(record, MountHost.Lane.PRIORITY, RecipeHost.NEVER, (result, failure) -> {

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Peers;
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.format.Session;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The runners of all jobs. Each is a claim, and is indexed by its job and its schedule. */
@@ -30,7 +31,7 @@ final class JobRunners {
     final Table<ClaimId, Runner> rows = new Table<>(
             ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> runner.charge(), (claim, row) -> row.name());
     /** The runners of each job that has any, by schedule. */
-    private final Map<String, TreeMap<String, TreeSet<ClaimId>>> deployed = new HashMap<>();
+    private final Map<String, TreeMap<String, RunnerOrder>> deployed = new HashMap<>();
 
     private final ReplicatedState state;
 
@@ -38,34 +39,36 @@ final class JobRunners {
         this.state = state;
     }
 
+    /** Adds a runner, and marks it and those whose place changes. */
     void add(ClaimId claim, Runner runner, JobState part) {
         rows.put(claim, runner);
-        index(claim, runner, part);
+        index(claim, runner, part, state::markChanged);
+        state.markChanged(claim);
     }
 
-    private void index(ClaimId claim, Runner runner, JobState part) {
+    private void index(ClaimId claim, Runner runner, JobState part, Consumer<ClaimId> moved) {
         deployed.computeIfAbsent(runner.name(), name -> new TreeMap<>())
-                .computeIfAbsent(runner.schedule(), schedule -> new TreeSet<>())
-                .add(claim);
+                .computeIfAbsent(runner.schedule(), schedule -> new RunnerOrder(runner.name()))
+                .add(claim, moved);
         state.registerClaim(claim, part);
     }
 
     void reindex(JobState part) {
         deployed.clear();
-        rows.rows().forEach(row -> index(row.key(), row.value(), part));
+        rows.rows().forEach(row -> index(row.key(), row.value(), part, moved -> {}));
     }
 
-    Runner remove(ClaimId claim) {
+    /** Removes a runner, and marks those whose place changes. */
+    void remove(ClaimId claim) {
         Runner runner = Objects.requireNonNull(rows.remove(claim));
         deployed.computeIfPresent(runner.name(), (name, bySchedule) -> {
-            bySchedule.computeIfPresent(runner.schedule(), (schedule, claims) -> {
-                claims.remove(claim);
-                return claims.isEmpty() ? null : claims;
+            bySchedule.computeIfPresent(runner.schedule(), (schedule, order) -> {
+                order.remove(claim, state::markChanged);
+                return order.claims().isEmpty() ? null : order;
             });
             return bySchedule.isEmpty() ? null : bySchedule;
         });
         state.unregisterClaim(claim);
-        return runner;
     }
 
     /** Returns the number of jobs that have a runner. */
@@ -87,7 +90,7 @@ final class JobRunners {
      * node that restarts during a deploy does not bring the old schedule back.
      */
     String scheduleInForce(String name, JobRow job) {
-        TreeMap<String, TreeSet<ClaimId>> bySchedule = deployed.get(name);
+        TreeMap<String, RunnerOrder> bySchedule = deployed.get(name);
         if (bySchedule == null) {
             return job.agenda().schedule();
         }
@@ -97,24 +100,28 @@ final class JobRunners {
                 .orElse(bySchedule.firstKey());
     }
 
-    /** Returns a runner's place among those with its schedule, from 0. Different jobs have different first runners. */
+    /** Returns a runner's place among those with its schedule, from 0. */
     int placeOf(ClaimId claim) {
         Runner runner = rows.require(claim);
-        TreeSet<ClaimId> peers = Objects.requireNonNull(
-                Objects.requireNonNull(deployed.get(runner.name())).get(runner.schedule()));
-        return Math.floorMod(peers.headSet(claim).size() + runner.name().hashCode(), peers.size());
+        return Objects.requireNonNull(schedulesOf(runner.name()).get(runner.schedule()))
+                .placeOf(claim);
     }
 
+    private Map<String, RunnerOrder> schedulesOf(String name) {
+        Map<String, RunnerOrder> bySchedule = deployed.get(name);
+        return bySchedule == null ? Map.of() : bySchedule;
+    }
+
+    /** Returns the runners of a job in the order of their schedules and claims, on which replicated rules may depend. */
     List<ClaimId> of(String name) {
-        TreeMap<String, TreeSet<ClaimId>> bySchedule = deployed.get(name);
-        return bySchedule == null
-                ? List.of()
-                : bySchedule.values().stream().flatMap(TreeSet::stream).toList();
+        return schedulesOf(name).values().stream()
+                .flatMap(order -> order.claims().stream().sorted())
+                .toList();
     }
 
     /** Makes the job's runners read their views again. */
     void markChanged(String name) {
-        of(name).forEach(state::markChanged);
+        schedulesOf(name).values().forEach(order -> order.claims().forEach(state::markChanged));
     }
 
     /** Limits the runners that one client has of a job, because each change of the job sends a view to each. */
@@ -123,7 +130,12 @@ final class JobRunners {
         if (!Peers.isClient(state.proposer())) {
             return null;
         }
-        long own = of(name).stream().filter(state::mayUse).count();
+        int own = 0;
+        for (Session session : state.sessions().of(state.proposer())) {
+            for (RunnerOrder order : schedulesOf(name).values()) {
+                own += order.countOf(session.id());
+            }
+        }
         return own < RUNNERS_PER_CLIENT_MAX
                 ? null
                 : Refusal.limit("this client has " + own + " runners of " + JobRow.named(name)

@@ -181,8 +181,11 @@ public final class JobState extends RecipeState<JobCommand> {
         }
         owners.claim(name, application);
         owners.recordOrigin(name, application, origin);
+        String inForce = runners.scheduleInForce(name, job);
         runners.add(join.runner(), runner, this);
-        put(name, job);
+        if (!known || !inForce.equals(runners.scheduleInForce(name, job))) {
+            put(name, job);
+        }
         return true;
     }
 
@@ -252,13 +255,15 @@ public final class JobState extends RecipeState<JobCommand> {
 
     @Override
     protected void endClaim(ClaimId claim, boolean sessionEnded) {
-        Runner runner = runners.remove(claim);
-        JobRow.Run current = jobs.require(runner.name()).current();
-        if (current.runner().equals(claim)) {
-            runs.unlaunched.onRunnerLost(runner.name(), current);
-            runs.endUnreportedRun(runner.name());
-        } else {
-            runners.markChanged(runner.name());
+        String name = runners.rows.require(claim).name();
+        JobRow job = jobs.require(name);
+        String inForce = runners.scheduleInForce(name, job);
+        runners.remove(claim);
+        if (job.current().runner().equals(claim)) {
+            runs.unlaunched.onRunnerLost(name, job.current());
+            runs.endUnreportedRun(name);
+        } else if (!inForce.equals(runners.scheduleInForce(name, job))) {
+            runners.markChanged(name);
         }
     }
 

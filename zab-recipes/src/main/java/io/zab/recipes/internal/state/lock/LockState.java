@@ -65,7 +65,8 @@ public final class LockState extends RecipeState<Acquire> {
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
 
-    private Set<String> lastChanged = Set.of();
+    private Set<String> newHolders = new LinkedHashSet<>();
+    private Set<String> lastNewHolders = Set.of();
     private final LockExtension extension;
 
     public LockState(ReplicatedState state) {
@@ -89,9 +90,9 @@ public final class LockState extends RecipeState<Acquire> {
         return request != null && extension.isRevoked(request);
     }
 
-    /** Returns the names whose requests the last record changed. */
+    /** Returns the names whose holders the last record changed. A waiter concerns no other process. */
     public Set<String> changedNames() {
-        return lastChanged;
+        return lastNewHolders;
     }
 
     /** Returns the token of an election's leader; 0 if it has none. */
@@ -203,10 +204,11 @@ public final class LockState extends RecipeState<Acquire> {
 
     @Override
     protected void finishRecord() {
-        lastChanged = Set.of();
+        lastNewHolders = Set.of();
         if (!changed.isEmpty()) {
             changed.forEach(this::grant);
-            lastChanged = changed;
+            lastNewHolders = newHolders;
+            newHolders = new LinkedHashSet<>();
             changed = new LinkedHashSet<>();
         }
     }
@@ -224,6 +226,7 @@ public final class LockState extends RecipeState<Acquire> {
             resource.waiters.remove(request.order());
             resource.holders.add(claim);
             resource.used += request.weight();
+            newHolders.add(name);
             requests.put(
                     claim,
                     new Request(
@@ -256,6 +259,7 @@ public final class LockState extends RecipeState<Acquire> {
         Resource resource = Objects.requireNonNull(resources.get(request.name()));
         if (resource.holders.remove(claim)) {
             resource.used -= request.weight();
+            newHolders.add(request.name());
         } else {
             resource.waiters.remove(request.order());
         }
