@@ -25,3 +25,5 @@ s/\.zab\.client\(\)\.state\(/.recipes.state(/
 s/\.zab\.queueState\(\)/.recipes.parts().queues()/
 s/\.zab\.workState\(\)/.recipes.parts().work()/
 s/\.client\(\)/.process()/g
+# The internal console endpoint also takes a filter.
+s/(console\.perform\(.*, "fast")\)/\1, null)/

@@ -81,6 +81,9 @@ groups:
       - alert: ZabQueueBacklog
         expr: max by(zab_cluster, queue) (zab_queue_oldest_age) > 900
         for: 5m
+      - alert: ZabQueueFull
+        expr: max by(zab_cluster, queue) (zab_queue_full) == 1
+        for: 1m
       # A busy service always has a few messages in flight. Its buffer is stuck if it never shrinks, or stays large.
       - alert: ZabTemplateBufferStuck
         expr: (zab_template_pending > 0 and resets(zab_template_pending[2m]) == 0) or zab_template_pending > 1000

@@ -789,6 +789,7 @@ paths:
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/max'
         - $ref: '#/components/parameters/entryId'
+        - {name: seen, in: query, description: Leaves out the dead letters that are newer than an earlier page., schema: {type: string}}
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -900,6 +901,53 @@ paths:
     post:
       operationId: consoleDiscard
       summary: Delete a dead letter.
+      tags: [console]
+      x-right: write
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /console/redrive-all:
+    post:
+      operationId: consoleRedriveAll
+      summary: Return the dead letters that a list has counted to their queue.
+      tags: [console]
+      x-right: write
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Cleared'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /console/discard-all:
+    post:
+      operationId: consoleDiscardAll
+      summary: Delete the dead letters that a list has counted.
+      tags: [console]
+      x-right: write
+      parameters:
+        - $ref: '#/components/parameters/target'
+        - $ref: '#/components/parameters/seen'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Success.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Cleared'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /console/retry:
+    post:
+      operationId: consoleRetry
+      summary: End the wait of a message that has failed.
       tags: [console]
       x-right: write
       parameters:
@@ -1075,8 +1123,8 @@ components:
       in: path
       required: true
       description: >
-        One of instances, jobs, queues, backlogs, holds, settings, usage, budget, namespaces, messages, dead and history. The last three
-        need a name.
+        One of instances, jobs, queues, backlogs, holds, settings, usage, budget, namespaces, messages, retries, dead, consumers and
+        history. The last five need a name.
       schema: {type: string}
     If-Match:
       name: If-Match
@@ -1242,7 +1290,7 @@ components:
       name: seen
       in: query
       required: true
-      description: The token, message id, revision or purge preview that the operator saw. An outdated token or revision gives 412.
+      description: The token, message id, revision, purge preview or list of dead letters that the operator saw. An outdated token or revision gives 412.
       schema: {type: string}
   schemas:
     Error:
@@ -1500,11 +1548,18 @@ components:
         total: {type: integer}
         cursor: {type: [string, 'null']}
         denied: {type: object}
+        seen: {type: integer, format: int64, description: 'Only the list dead has this, for redrive-all and discard-all.'}
+        seenString: {type: string}
         used: {type: integer, description: 'Only the budget has this and the following members.'}
         budget: {type: integer}
         limit: {type: integer}
         limitingVoter: {type: [integer, 'null']}
         store: {type: integer}
+    Cleared:
+      type: object
+      properties:
+        name: {type: string}
+        count: {type: integer, format: int64}
     Name:
       type: object
       properties:

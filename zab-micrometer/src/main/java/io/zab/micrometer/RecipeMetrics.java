@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,7 +85,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final DiscoveredNames foundQueues = new DiscoveredNames(this::bindFoundQueue);
     private final DiscoveredNames foundJobs = new DiscoveredNames(this::bindFoundJob);
     private volatile Set<String> foundQueueNames = Set.of();
-    private volatile Map<String, Long> oldestOffers = Map.of();
+    private volatile Map<String, Backlog> foundBacklogs = Map.of();
 
     /** Creates a binder that publishes only the sums over all names. */
     public RecipeMetrics(ZabNode node, Coordination recipes) {
@@ -179,13 +180,15 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * Gives up to {@link Overview#ENTRIES_MAX} of the cluster's queues and as many jobs their own time series, so that alerts
-     * work while no service runs. The given names come first, then the longest queues and the first jobs by name. Call it on a
+     * work while no service runs. The given names come first, then the full and the longest queues and the first jobs by name. Call it on a
      * node before each scrape, as the server does. Sums by the tag {@code name} do not change.
      */
     public synchronized void discoverNames() {
         List<Backlog> backlogs = Backlog.of(recipes);
         Stream<String> longest = backlogs.stream()
-                .sorted(Comparator.comparingLong(Backlog::messages).reversed())
+                .sorted(Comparator.comparing(Backlog::full)
+                        .thenComparingLong(Backlog::messages)
+                        .reversed())
                 .map(Backlog::queue);
         // A queue ceases to exist when it is empty. It keeps its series until another one needs the place.
         foundQueues.update(
@@ -193,9 +196,9 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                         .flatMap(each -> each),
                 bindings);
         foundQueueNames = foundQueues.names();
-        oldestOffers = backlogs.stream()
-                .filter(each -> each.oldest() != 0 && foundQueueNames.contains(each.queue()))
-                .collect(Collectors.toMap(Backlog::queue, Backlog::oldest));
+        foundBacklogs = backlogs.stream()
+                .filter(each -> foundQueueNames.contains(each.queue()))
+                .collect(Collectors.toMap(Backlog::queue, each -> each));
         foundJobs.update(
                 Stream.concat(recipes.overview(names).jobs().stream(), recipes.overview().jobs().stream())
                         .map(JobStatus::name),
@@ -209,10 +212,25 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
         meters.gauge(
                 "zab.queue.oldest.age",
-                "Seconds since the oldest ready message was offered",
-                () -> Math.max(0, System.currentTimeMillis() - oldestOffers.getOrDefault(queue, Long.MAX_VALUE)) / 1e3,
+                "Seconds for which a message has been ready the longest",
+                () -> found(queue, RecipeMetrics::ageSeconds),
                 "queue",
                 queue);
+        meters.gauge(
+                "zab.queue.full",
+                "1 while the queue is at one of its own bounds",
+                () -> found(queue, backlog -> backlog.full() ? 1 : 0),
+                "queue",
+                queue);
+    }
+
+    private double found(String queue, ToDoubleFunction<Backlog> value) {
+        Backlog backlog = foundBacklogs.get(queue);
+        return backlog == null ? 0 : value.applyAsDouble(backlog);
+    }
+
+    private static double ageSeconds(Backlog backlog) {
+        return backlog.oldest() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - backlog.oldest()) / 1e3;
     }
 
     private void bindFoundJob(Meters meters, String job) {

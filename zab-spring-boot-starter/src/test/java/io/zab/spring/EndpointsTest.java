@@ -222,6 +222,20 @@ class EndpointsTest {
                     assertError(addSetting(console, secret), 412, "revision");
                     assertThat(settings(console)).contains("shop/mode").doesNotContain("fast");
                     assertError(console.list("typo", null, null, null, null, null), 404, "Use jobs");
+                    Long listed = (Long) console.list("dead", "mails", null, null, null, null)
+                            .getBody()
+                            .get("seen");
+                    assertThat(console.perform(
+                                            SecurityContext.NONE,
+                                            "redrive-all",
+                                            secret,
+                                            "mails",
+                                            listed,
+                                            null,
+                                            null,
+                                            "SMTP")
+                                    .getBody())
+                            .containsEntry("count", 0L);
                     Long seen = (Long) console.preview("purge", "settings", null, "shop/")
                             .getBody()
                             .get("seen");
@@ -245,7 +259,7 @@ class EndpointsTest {
     }
 
     private static WebEndpointResponse<Map<String, Object>> addSetting(ConsoleEndpoint console, String secret) {
-        return console.perform(SecurityContext.NONE, "set", secret, "shop/mode", 0L, null, "fast");
+        return console.perform(SecurityContext.NONE, "set", secret, "shop/mode", 0L, null, "fast", null);
     }
 
     private static String settings(ConsoleEndpoint console) {

@@ -40,7 +40,7 @@ public interface Delivery<T> {
     /** Returns the message to the queue, to be delivered again after {@code delay}. */
     CompletableFuture<Boolean> nack(Duration delay);
 
-    /** Like {@link #nack(Duration)}. If this was the last attempt, the text becomes the {@link DeadLetter#cause}. */
+    /** Like {@link #nack(Duration)}. Operators see the text, and after the last attempt it is the {@link DeadLetter#cause}. */
     default CompletableFuture<Boolean> nack(Duration delay, String cause) {
         return nack(delay);
     }

@@ -3,6 +3,7 @@ package io.zab.recipes.sim;
 import io.zab.Codec;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.AttemptCommand;
@@ -14,6 +15,7 @@ import io.zab.recipes.internal.format.command.KeyChange;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.state.queue.MessageTables;
@@ -54,6 +56,8 @@ final class QueueChecks {
     private final Set<Key> released = new HashSet<>();
     private final Map<Long, String> traces = new HashMap<>();
     private final Map<Long, Long> removedAt = new HashMap<>();
+    /** The zxid of each message's last death, or before mount version 5 of the delivery that led to it. */
+    private final Map<Long, Long> deaths = new HashMap<>();
     /** The id and token of each delivery whose handler threw or returned the message. */
     private final Set<List<Long>> failed = new HashSet<>();
 
@@ -152,7 +156,13 @@ final class QueueChecks {
                     "message %d has the context %s",
                     id,
                     trace);
+            boolean cleared = Records.decode(entry.bytes()) instanceof RetryCommand.ClearDead batch
+                    && !batch.redrive()
+                    && batch.ids().contains(id)
+                    && row.value().status() == Message.Status.DEAD
+                    && deaths.get(id) <= batch.seen();
             boolean removes = purged
+                    || cleared
                     || id == cancelled
                     || (command instanceof QueueCommand.Ack ack && ack.id() == id)
                     || (extended instanceof OwnBoundsCommand.Cancel cancel && cancel.id() == id)
@@ -178,7 +188,26 @@ final class QueueChecks {
                 "NoLeakedHistory",
                 "%d messages have more times than that",
                 after.size());
+        checkNotes(tables);
         before = after;
+    }
+
+    private void checkNotes(MessageTables tables) {
+        Set<Long> used = new HashSet<>();
+        for (var row : tables.notes()) {
+            Message message = tables.messages().get(row.key());
+            run.check(
+                    message != null && row.value().waiting() == (message.status() == Message.Status.DELAYED),
+                    "NoLeakedHistory",
+                    "%s has the note %s",
+                    message,
+                    row.value());
+            used.addAll(List.of(row.value().cause(), row.value().frames()));
+        }
+        used.remove(0L);
+        Set<Long> stored = new HashSet<>();
+        tables.texts().forEach(row -> stored.add(row.key()));
+        run.check(stored.equals(used), "NoLeakedHistory", "the notes use the texts %s of %s", used, stored);
     }
 
     private void onExtended(OwnBoundsCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
@@ -333,7 +362,9 @@ final class QueueChecks {
                 && old.status() == Message.Status.LEASED
                 && entry.isFor(LogEntry.TICK)
                 && run.reference().state().sessions().get(old.taker().session()) != null;
-        if (delayEnded || leaseEnded) {
+        if (delayEnded && Records.decode(entry.bytes()) instanceof RetryCommand.RetryNow retry) {
+            run.check(retry.id() == id && old.attempts() > 0, "NoEarlyTimer", "%s ended the delay of %s", retry, old);
+        } else if (delayEnded || leaseEnded) {
             Timer timer = timers.get(id);
             run.checkTimer("the timer of message " + id, timer.startedAt(), timer.delayNanos());
         }
@@ -346,6 +377,7 @@ final class QueueChecks {
         if (message.status() == Message.Status.DEAD) {
             run.check(old.status() == Message.Status.LEASED, "AttemptLimit", "%s died without an attempt", old);
             run.count(Activity.DEAD_LETTERS);
+            deaths.put(id, run.reference().state().has(Feature.MESSAGE_NOTES) ? entry.zxid() : message.token());
         } else if (message.status() == Message.Status.LEASED) {
             timers.put(id, new Timer(run.now(), takes.get(message.taker()).leaseNanos()));
             run.check(message.token() == entry.zxid(), "TokensRise", "%s has an old token", message);

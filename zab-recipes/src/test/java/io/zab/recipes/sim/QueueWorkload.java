@@ -2,6 +2,10 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
+import io.zab.recipes.internal.format.Feature;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.command.RetryCommand;
+import io.zab.recipes.internal.node.console.DeadLetters;
 import io.zab.recipes.internal.node.console.Purge;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
 import io.zab.recipes.internal.process.queue.QueueHandle;
@@ -63,6 +67,8 @@ final class QueueWorkload implements RecipeWorkload {
             case 0 -> {
                 if (extended && run.oneIn(4)) {
                     purge(node);
+                } else if (extended && run.reference().state().has(Feature.MESSAGE_NOTES) && run.oneIn(2)) {
+                    operate(node);
                 } else {
                     clearDeadLetters(node);
                 }
@@ -129,6 +135,18 @@ final class QueueWorkload implements RecipeWorkload {
                 Purge.of("messages", NAME, "")
                         .run(node.server(), run.reference().state().zxid()),
                 count -> {});
+    }
+
+    /** Retries the waiting messages now, and clears the dead letters in a batch. */
+    private void operate(SimNode node) {
+        for (var row : run.reference().node.parts().queues().messages()) {
+            if (row.value().status() == Message.Status.DELAYED && run.oneIn(2)) {
+                var retry = new RetryCommand.RetryNow(NAME, row.key());
+                run.expect(node, node.server().process().submit(null, retry, done -> done), done -> {});
+            }
+        }
+        var letters = new DeadLetters(NAME, "", run.reference().state().zxid());
+        run.expect(node, letters.clear(node.server(), run.isLoaded() && run.oneIn(2)), count -> {});
     }
 
     private void cancel(SimNode node, long id) {

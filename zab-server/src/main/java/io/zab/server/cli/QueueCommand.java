@@ -3,7 +3,6 @@ package io.zab.server.cli;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.node.console.Listings;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
@@ -37,11 +36,14 @@ final class QueueCommand extends CommandGroup {
                 .addSubcommand(new Dead(terminal))
                 .addSubcommand(new Redrive(terminal))
                 .addSubcommand(new Discard(terminal))
-                .addSubcommand(new RedriveAll(terminal))
-                .addSubcommand(new DiscardAll(terminal));
+                .addSubcommand(new DeadLettersCommand.RedriveAll(terminal))
+                .addSubcommand(new DeadLettersCommand.DiscardAll(terminal))
+                .addSubcommand(new Retries(terminal))
+                .addSubcommand(new Retry(terminal))
+                .addSubcommand(new Consumers(terminal));
     }
 
-    private abstract static class OnQueue extends RecipeCommand {
+    abstract static class OnQueue extends RecipeCommand {
         @CommandLine.Parameters(index = "0", paramLabel = "QUEUE", description = "The queue's name.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         String name;
@@ -50,8 +52,9 @@ final class QueueCommand extends CommandGroup {
             super(terminal);
         }
 
-        final List<Map<?, ?>> deadLetters(FilterOption filter) throws InterruptedException {
-            return readAll("/console/dead" + filter.query() + "name=" + encoded("queue name", name) + "&", "entries");
+        /** Returns the path of a list or an action of the console. It ends where a parameter can follow. */
+        final String console(String what, FilterOption filter) {
+            return "/console/" + what + filter.query() + "name=" + encoded("queue name", name) + "&";
         }
 
         final String path() {
@@ -243,7 +246,7 @@ final class QueueCommand extends CommandGroup {
         @CommandLine.Option(
                 names = "--cause",
                 paramLabel = "TEXT",
-                description = "Why the attempt failed, in up to 512 bytes. A dead letter keeps 200 characters.")
+                description = "Why the attempt failed, in up to 512 bytes. The message keeps 200 characters.")
         private String cause = "";
 
         Nack(Terminal terminal) {
@@ -310,7 +313,14 @@ final class QueueCommand extends CommandGroup {
 
         private int list() throws InterruptedException {
             if (filter.isGiven()) {
-                return printAll(deadLetters(filter), "messages", "id", "attempts", "value", "crashes", "cause");
+                return printAll(
+                        readAll(console("dead", filter), "entries"),
+                        "messages",
+                        "id",
+                        "attempts",
+                        "value",
+                        "crashes",
+                        "cause");
             }
             String path = path() + "/dead?after=";
             return causes
@@ -328,7 +338,8 @@ final class QueueCommand extends CommandGroup {
 
         @CommandLine.Option(
                 names = "--backlog",
-                description = "Put the longest queue first, and add when its oldest ready message was offered.")
+                description =
+                        "Put the longest queue first, and add since when its oldest ready message has been ready.")
         private boolean backlog;
 
         ListAll(Terminal terminal) {
@@ -353,52 +364,58 @@ final class QueueCommand extends CommandGroup {
         }
     }
 
-    /** Changes only the dead letters that it has counted in its question. */
-    private abstract static class OnDeadLetters extends OnQueue {
+    @CommandLine.Command(
+            name = "retries",
+            description = "List the messages that wait for a retry: id, attempts, due time, value and cause.")
+    private static final class Retries extends OnQueue {
         @CommandLine.Mixin
         private final FilterOption filter = new FilterOption();
 
-        @CommandLine.Mixin
-        private final Confirmation confirmation = new Confirmation();
-
-        OnDeadLetters(Terminal terminal) {
+        Retries(Terminal terminal) {
             super(terminal);
         }
 
-        final int sendAll(String verb, String method) throws InterruptedException {
-            List<Map<?, ?>> letters = deadLetters(filter);
-            confirmation.require(this, verb + " " + letters.size() + " dead letters of queue " + name + "?");
-            for (Map<?, ?> letter : letters) {
-                change(method, path() + "/dead/" + letter.get("id"), NO_BODY);
-            }
-            terminal.out().println(json ? Json.write(Json.object("count", letters.size())) : letters.size());
-            return ExitStatus.DONE;
+        @Override
+        protected int run() throws Exception {
+            List<Map<?, ?>> messages = readAll(console("retries", filter), "entries");
+            hintAtNamespaces("queues", "queue", name);
+            return printAll(messages, "messages", "id", "attempts", "due", "value", "cause");
+        }
+    }
+
+    @CommandLine.Command(name = "retry", description = "End the wait of a message that has failed.")
+    private static final class Retry extends OnQueue {
+        @CommandLine.Parameters(
+                index = "1",
+                paramLabel = "ID",
+                description = "The id of a message that waits for a retry.")
+        private long id;
+
+        Retry(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return print(
+                    change("POST", "/console/retry?name=" + encoded("queue name", name) + "&seen=" + id, NO_BODY), "");
         }
     }
 
     @CommandLine.Command(
-            name = "redrive-all",
-            description = "Return the dead letters to the queue. Prints their number.")
-    private static final class RedriveAll extends OnDeadLetters {
-        RedriveAll(Terminal terminal) {
+            name = "consumers",
+            description =
+                    "List the consuming instances: node, application, host, state, leased messages and waiting takes.")
+    private static final class Consumers extends OnQueue {
+        Consumers(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         protected int run() throws Exception {
-            return sendAll("Redrive", "POST");
-        }
-    }
-
-    @CommandLine.Command(name = "discard-all", description = "Delete the dead letters. Prints their number.")
-    private static final class DiscardAll extends OnDeadLetters {
-        DiscardAll(Terminal terminal) {
-            super(terminal);
-        }
-
-        @Override
-        protected int run() throws Exception {
-            return sendAll("Delete", "DELETE");
+            List<Map<?, ?>> consumers = readAll(console("consumers", new FilterOption()), "entries");
+            hintAtNamespaces("queues", "queue", name);
+            return printAll(consumers, "consumers", "node", "application", "host", "state", "leased", "waiting");
         }
     }
 
@@ -451,7 +468,7 @@ final class QueueCommand extends CommandGroup {
         }
     }
 
-    @CommandLine.Command(name = "show", description = "Print one message, and when and where it died.")
+    @CommandLine.Command(name = "show", description = "Print one message, and why and where it last failed.")
     private static final class Show extends OnQueue {
         @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The message's id.")
         private long id;
@@ -469,6 +486,9 @@ final class QueueCommand extends CommandGroup {
             StringJoiner lines = new StringJoiner(System.lineSeparator());
             Stream.of("state", "offered", "attempts", "value", "died", "cause")
                     .forEach(field -> lines.add(field + "\t" + row(message, field)));
+            if (message.get("due") != null) {
+                lines.add("due\t" + row(message, "due"));
+            }
             if (message.get("frames") instanceof List<?> frames) {
                 frames.forEach(frame -> lines.add("at\t" + Terminal.escape(frame)));
             }

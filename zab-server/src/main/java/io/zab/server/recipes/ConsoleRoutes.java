@@ -41,7 +41,8 @@ final class ConsoleRoutes {
     private static Need need(OperatorAction action) {
         return switch (action) {
             case END, RELEASE, BUDGET, QUOTA -> Need.ADMIN;
-            case TRIGGER, PAUSE, RESUME, REMOVE, REDRIVE, DISCARD, SET, ROLLBACK -> Need.WRITE;
+            case TRIGGER, PAUSE, RESUME, REMOVE, REDRIVE, DISCARD, REDRIVE_ALL, DISCARD_ALL, RETRY, SET, ROLLBACK ->
+                Need.WRITE;
         };
     }
 
@@ -51,7 +52,8 @@ final class ConsoleRoutes {
                 call.text("filter"),
                 call.text("after"),
                 (int) call.number("max", defaultMax, 1, Listings.PAGE_MAX),
-                call.number("id", 0, 1, Long.MAX_VALUE));
+                call.number("id", 0, 1, Long.MAX_VALUE),
+                call.number("seen", Long.MAX_VALUE, 0, Long.MAX_VALUE));
     }
 
     private Action list(Call call) {
@@ -92,11 +94,13 @@ final class ConsoleRoutes {
         String name = call.text("name");
         long seen = call.number("seen", Operations.ABSENT, 0, Long.MAX_VALUE);
         long to = call.number("to", Operations.ABSENT, 1, Long.MAX_VALUE);
+        boolean filters = action == OperatorAction.REDRIVE_ALL || action == OperatorAction.DISCARD_ALL;
+        String filter = filters ? call.text("filter") : "";
         String value = new String(call.body(), StandardCharsets.UTF_8);
         if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), call.body())) {
             throw new Rejection(400, "The body is not UTF-8. Write a binary value with PUT /config/keys/{key}");
         }
-        return () -> call.inTime(call.operations(zab).perform(action, name, seen, to, value))
+        return () -> call.inTime(call.operations(zab).perform(action, name, seen, to, value, filter))
                 .thenApply(done -> Response.json(200, Operations.response(name, done)));
     }
 

@@ -58,7 +58,7 @@ async function send(action, parameters, body) {
     if (answer.warning) {
       report('WARNING', 'Saved ', name(parameters.name), `. ${answer.warning}.`);
     } else if ('count' in answer) {
-      report('GOOD', `Done: deleted ${count(answer.count)}`);
+      report('GOOD', `Done: ${action === 'redrive-all' ? 'redrove' : 'deleted'} ${count(answer.count)}`);
     } else {
       report('GOOD', `Done: ${action} `, name(parameters.name));
     }

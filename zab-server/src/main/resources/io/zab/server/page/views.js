@@ -1,10 +1,11 @@
 // The console's lists: their columns, and the actions on each row.
 import {showDialog} from './dialog.js';
-import {count, element, name, plural} from './dom.js';
+import {byId, count, element, name, plural} from './dom.js';
 import {limitGauge, memory, quotaGauge} from './memory.js';
 
 const TONES = {SUCCEEDED: 'GOOD', FAILED: 'BAD', INTERRUPTED: 'WARNING'};
 const STALE = 412;
+const PROGRESS_MILLIS = 1000;
 const KINDS = ['counters', 'settings', 'messages', 'offer-keys', 'latches', 'work-items'];
 
 const small = (...text) => element('small', '', ...text);
@@ -20,6 +21,9 @@ const link = (list, target, text) =>
 
 /** Shortens a stack frame to its method, file and line. */
 const method = frame => frame.replace(/^[^(]*\./, '');
+
+const failure = row =>
+  [name(row.cause || '–'), ...row.frames.map(frame => Object.assign(small('at ', name(method(frame))), {title: frame}))];
 
 const instance = row => [name(row.application || `node ${row.node}`), ...row.host ? [' on ', name(row.host)] : []];
 
@@ -47,14 +51,40 @@ function jobState(job) {
 export function createViews({read, send, control}) {
   const direct = (label, action, parameters) => control(label, action, () => send(action, parameters));
 
-  const confirmed = (verb, action, title, text, targets, destroys = true) =>
-    control(verb, action, () => showDialog([...title, '?'], [paragraph(text)], {verb, destroys, action: async () => {
-      // After a failure, the next attempt continues with the remaining targets.
-      while (targets.length > 0) {
-        await send(action, targets[0]);
-        targets = targets.slice(1);
-      }
-    }}), destroys);
+  const confirmed = (verb, action, title, text, parameters, destroys = true) =>
+    control(verb, action, () => showDialog([...title, '?'], [paragraph(text)],
+        {verb, destroys, action: () => send(action, parameters)}), destroys);
+
+  /** Asks about all dead letters that match the filter. While the server works, the dialog counts those that are left. */
+  const onAllDead = (verb, action, queue, text, destroys) => control(`${verb} all`, action, async () => {
+    const selection = {name: queue, filter: byId('filter').value};
+    const {total, seenString: seen} = await read('dead', {...selection, max: 1});
+    const progress = Object.assign(paragraph(), {role: 'status'});
+    const showProgress = () => read('dead', {...selection, seen, max: 1}).then(
+        left => progress.replaceChildren(`${count(total - left.total)} of ${count(total)} done`), () => {});
+    showDialog([`${verb} ${plural(total, 'dead letter')} of `, name(queue), '?'],
+        [selection.filter && paragraph('Their causes contain “', name(selection.filter), '”.'), paragraph(text), progress],
+        {verb, destroys, action() {
+          const timer = setInterval(showProgress, PROGRESS_MILLIS);
+          return send(action, {...selection, seen}).finally(() => clearInterval(timer));
+        }});
+  }, destroys);
+
+  const messages = {
+    tab: 'queues', id: row => row.idString,
+    headings: ['Message', 'State', 'Last failure', 'Payload'],
+    cells: row => [
+      [element('b', '', row.idString), small(plural(row.attempts, 'attempt'), row.priority ? `, priority ${row.priority}` : ''),
+        small('offered ', time(row.offered))],
+      [badge(row.state, row.state === 'leased' ? 'ACTIVE' : ''), row.due ? small('retry ', time(row.due)) : ''],
+      failure(row),
+      [preview(row), size(row)],
+    ],
+    actions: (row, queue) => [
+      viewer('messages', queue, row.idString),
+      row.state === 'delayed' && row.attempts > 0 && direct('Retry now', 'retry', {name: queue, seen: row.idString}),
+    ],
+  };
 
   async function whole(list, target, id) {
     const [row] = (await read(list, {name: target, id})).entries;
@@ -98,9 +128,9 @@ export function createViews({read, send, control}) {
     showDialog(key ? ['Change ', name(key)] : ['Add a setting'], fields, {verb: 'Save', action: async () => {
       // A text area turns every line break into a line feed.
       const text = value.includes('\r\n') ? valueField.value.replaceAll('\n', '\r\n') : valueField.value;
-      await send('set', {name: key || keyField.value, seen}, text).catch(failure => {
+      await send('set', {name: key || keyField.value, seen}, text).catch(error => {
         const reason = key ? 'has changed since you opened it. Copy your text, and open it again' : 'exists already';
-        throw failure.status === STALE ? new Error(`Not saved: the setting ${reason}.`) : failure;
+        throw error.status === STALE ? new Error(`Not saved: the setting ${reason}.`) : error;
       });
     }});
   }
@@ -152,36 +182,39 @@ export function createViews({read, send, control}) {
       actions: ({job, tokenString: seen, runningOn, nodes, paused}) => [
         seen && confirmed('End run', 'end', ['End the run of ', name(job)],
             `This interrupts the task on node ${runningOn}, token ${seen}. Its work may stay half done.`,
-            [{name: job, seen}]),
+            {name: job, seen}),
         nodes.length > 0 ? direct('Trigger', 'trigger', {name: job}) : confirmed('Remove', 'remove',
-            ['Remove ', name(job)], 'This deletes the job and its record of runs.', [{name: job}]),
+            ['Remove ', name(job)], 'This deletes the job and its record of runs.', {name: job}),
         paused ? direct('Resume', 'resume', {name: job}) : direct('Pause', 'pause', {name: job}),
       ],
     },
     queues: {
       title: 'Queues', source: 'backlogs', filter: 'name', id: row => row.queue,
-      headings: ['Queue', 'Ready', 'Oldest ready', 'Delayed', 'Leased', 'Dead'],
+      headings: ['Queue', 'Ready', 'Oldest ready', 'Delayed', 'Leased', 'Dead', 'Consumers'],
       cells: row => [
-        [element('b', '', name(row.queue)), size(row)], count(row.ready), time(row.oldest),
+        [element('b', '', name(row.queue)), ...row.full ? [' ', badge('full', 'BAD')] : [], size(row)],
+        count(row.ready), time(row.oldest),
         count(row.delayed), count(row.leased),
         row.dead > 0 ? badge(count(row.dead), 'BAD') : '0',
+        row.consumers > 0 ? link('consumers', row.queue, count(row.consumers)) : badge('none', row.ready > 0 ? 'WARNING' : ''),
       ],
       actions: row => [
         row.dead > 0 && link('dead', row.queue, 'Dead letters'),
+        row.delayed > 0 && link('retries', row.queue, 'Retries'),
         link('messages', row.queue, 'Messages'),
         purge('messages', {name: row.queue}),
       ],
     },
-    messages: {
-      title: 'Messages of ', tab: 'queues', filter: 'state', id: row => row.idString,
-      headings: ['Message', 'State', 'Offered', 'Payload'],
+    messages: {...messages, title: 'Messages of ', filter: 'state or cause'},
+    retries: {...messages, title: 'Retries of ', filter: 'cause'},
+    consumers: {
+      title: 'Consumers of ', tab: 'queues', filter: 'application or host', id: row => row.node,
+      headings: ['Instance', 'State', 'Leased', 'Waiting takes'],
       cells: row => [
-        [element('b', '', row.idString), small(plural(row.attempts, 'attempt'), row.priority ? `, priority ${row.priority}` : '')],
-        badge(row.state, row.state === 'leased' ? 'ACTIVE' : ''),
-        time(row.offered),
-        [preview(row), size(row)],
+        [element('b', '', ...instance(row)), small(`node ${row.node}`)],
+        badge(row.state, row.state === 'connected' ? 'GOOD' : 'WARNING'), count(row.leased), count(row.waiting),
       ],
-      actions: (row, queue) => [viewer('messages', queue, row.idString)],
+      actions: () => [],
     },
     dead: {
       title: 'Dead letters of ', tab: 'queues', filter: 'cause', id: row => row.idString,
@@ -190,23 +223,18 @@ export function createViews({read, send, control}) {
         [element('b', '', row.idString),
           small(plural(row.attempts, 'attempt'), row.crashes ? `, ${row.crashes} crashed` : '')],
         time(row.died),
-        [name(row.cause || '–'),
-          ...row.frames.map(frame => Object.assign(small('at ', name(method(frame))), {title: frame}))],
+        failure(row),
         [preview(row), size(row)],
       ],
       actions: ({idString: seen}, queue) => [
         viewer('dead', queue, seen),
         direct('Redrive', 'redrive', {name: queue, seen}),
-        confirmed('Discard', 'discard', [`Discard message ${seen}`], 'This cannot be undone.', [{name: queue, seen}]),
+        confirmed('Discard', 'discard', [`Discard message ${seen}`], 'This cannot be undone.', {name: queue, seen}),
       ],
-      tools(queue, rows) {
-        const targets = rows.map(row => ({name: queue, seen: row.idString}));
-        const these = `the ${rows.length} dead letters on this page`;
-        return rows.length < 2 ? [] : [
-          confirmed('Redrive page', 'redrive', [`Redrive ${these}`], 'They are delivered again.', targets, false),
-          confirmed('Discard page', 'discard', [`Discard ${these}`], 'This cannot be undone.', targets),
-        ];
-      },
+      tools: (queue, rows) => rows.length === 0 ? [] : [
+        onAllDead('Redrive', 'redrive-all', queue, 'They are delivered again.', false),
+        onAllDead('Discard', 'discard-all', queue, 'This cannot be undone.', true),
+      ],
     },
     holds: {
       title: 'Locks, semaphores and elections', filter: 'name', id: row => `${row.tokenString} ${row.name}`,
@@ -221,7 +249,7 @@ export function createViews({read, send, control}) {
       ],
       actions: row => [confirmed('Release', 'release', ['Release ', name(row.name)],
           `Node ${row.node} loses the hold with token ${row.tokenString}. Its code is not stopped.`,
-          [{name: row.name, seen: row.tokenString}])],
+          {name: row.name, seen: row.tokenString})],
     },
     settings: {
       title: 'Settings', filter: 'key', id: row => row.key,
@@ -248,7 +276,7 @@ export function createViews({read, send, control}) {
       ],
       actions: ({key, revisionString: to, currentString: seen, ephemeral}) => [
         to !== seen && !ephemeral && confirmed('Roll back', 'rollback', ['Roll back ', name(key)],
-            `The value of revision ${to} becomes the current one.`, [{name: key, seen, to}], false),
+            `The value of revision ${to} becomes the current one.`, {name: key, seen, to}, false),
         viewer('history', key, to),
       ],
     },

@@ -122,7 +122,9 @@ class EveryCommandTest {
         recipe("queue offer mail hello");
         String receipt = recipe("queue take mail --no-ack");
         recipe("queue extend mail " + receipt + " --lease 60000");
-        recipe("queue nack mail " + receipt);
+        recipe("queue consumers mail");
+        recipe("queue nack mail " + receipt + " --delay 600000");
+        recipe("queue retry mail " + recipe("queue retries mail"));
         recipe("queue ack mail " + recipe("queue take mail --no-ack --wait 30000"));
         recipe("queue stats mail");
         recipe("queue list");

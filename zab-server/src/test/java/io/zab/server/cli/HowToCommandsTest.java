@@ -98,7 +98,7 @@ class HowToCommandsTest {
         }
     }
 
-    /** Leaves what the pages examine: waiting messages, a dead letter, a failed job and a held lock. */
+    /** Leaves what the pages examine: waiting messages, a retry, a dead letter, a failed job and a held lock. */
     private static void runBillingService(Zab zab) throws Exception {
         zab.queue("orders", Codec.strings()).offer("bill 1042").get();
         Coordination shipping = zab.inNamespace("shipping");
@@ -109,6 +109,14 @@ class HowToCommandsTest {
         for (int i = 0; i < 3; i++) {
             mails.offer("reminder").get();
         }
+        WorkQueue<String> webhooks = zab.queue("webhooks", Codec.strings());
+        webhooks.offer("order 1042").get();
+        Duration hour = Duration.ofHours(1);
+        webhooks.take(hour, hour)
+                .get()
+                .orElseThrow()
+                .nack(hour, "partner answered 503")
+                .get();
         zab.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {
             throw new IOException("disk full");
         });

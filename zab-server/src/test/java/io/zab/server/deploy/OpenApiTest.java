@@ -143,7 +143,9 @@ class OpenApiTest {
         call("POST /queues/{name}/take?wait=0", "q");
         call("POST /queues/{name}?priority=1", "q");
         call("GET /queues/{name}", "q");
-        call("POST /queues/{name}/nack/{receipt}?delay=0&cause=busy", "q", take("q"));
+        Object failed = at(call("POST /queues/{name}/nack/{receipt}?delay=600000&cause=busy", "q", take("q")), "id");
+        call("GET /console/{list}?name=q", "retries");
+        call("POST /console/retry?name=q&seen=" + failed);
         Object receipt = take("q");
         call("POST /queues/{name}/extend/{receipt}?lease=600000", "q", receipt);
         call("POST /queues/{name}/ack/{receipt}", "q", receipt);
@@ -164,6 +166,10 @@ class OpenApiTest {
         call("DELETE /queues/{name}/dead/{id}", "shop:mails", at(dead, "1/id"));
         call("POST /console/redrive?name=shop:mails&seen=" + at(dead, "2/id"));
         call("POST /console/discard?name=shop:mails&seen=" + at(dead, "3/id"));
+        call("POST /console/redrive-all?name=shop:mails&filter=bounced&seen=1");
+        call("POST /console/discard-all?name=shop:mails&filter=bounced&seen=1");
+        call("GET /console/{list}?name=shop:mails&seen=1", "dead");
+        call("GET /console/{list}?name=shop:mails", "consumers");
         for (String list : List.of("instances", "queues", "backlogs", "usage", "budget", "namespaces")) {
             call("GET /console/{list}", list);
         }

@@ -10,6 +10,7 @@ import io.zab.recipes.Hold;
 import io.zab.recipes.config.TextCodecs;
 import io.zab.recipes.internal.process.LocalProcess;
 import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.server.access.ApiSecurity;
@@ -67,6 +68,7 @@ class ConsolePageTest {
             controlJobs();
             browser.resize(1100, 600);
             handleDeadLetters();
+            retryNow();
             releaseLock();
             changeSetting();
             findBacklog();
@@ -167,8 +169,6 @@ class ConsolePageTest {
         browser.click("dialog .cancel");
         browser.click("#next");
         browser.awaitText("#console-range", "Page 2");
-        browser.click("#console-tools [data-operation=redrive]");
-        confirm();
         browser.click("#filter");
         browser.press("IMG src");
         browser.awaitText("#console-range", "3 of 3");
@@ -179,7 +179,41 @@ class ConsolePageTest {
         browser.awaitText("#console-range", "2 of 2");
         assertThat(queue.stats().get())
                 .extracting(QueueStats::ready, QueueStats::dead)
-                .containsExactly(50, 9_949);
+                .containsExactly(0, 9_999);
+        browser.click("#console-tools [data-operation=discard-all]");
+        browser.awaitText("dialog", "Discard 2 dead letters", "IMG src");
+        confirm();
+        browser.awaitText("#console-result", "deleted 2");
+        browser.click("a[href='#queues?']");
+        browser.click("a[href^='#dead']");
+        browser.awaitText("#console-range", "50 of 9,997");
+        browser.click("#console-tools [data-operation=redrive-all]");
+        browser.awaitText("dialog", "Redrive 9,997 dead letters");
+        browser.screenshot("console-redrive-all");
+        confirm();
+        browser.awaitText("#console-result", "redrove 9,997");
+    }
+
+    private void retryNow() throws Exception {
+        var hooks = zab.queue(
+                "shop:webhooks", Codec.strings(), QueueOptions.defaults().maxMessages(1));
+        ConsumerOptions patient = ConsumerOptions.defaults().backoff(Duration.ofHours(1), Duration.ofHours(1));
+        hooks.consume(1, patient, delivery -> {
+            throw new IOException("partner answered 503 " + MARKUP);
+        });
+        hooks.offer("order 1042 shipped").get();
+        browser.click("a[href='#queues?']");
+        browser.awaitText("#console tr", "shop:webhooks", "full", "Retries");
+        browser.screenshot("console-queue-full");
+        browser.click("a[href='#consumers?shop%3Awebhooks']");
+        browser.awaitText("#console tr", LocalProcess.host(), "connected");
+        browser.screenshot("console-consumers");
+        browser.click("a[href='#queues?']");
+        browser.click("a[href^='#retries']");
+        browser.awaitText("#console tr", "1 attempt", "retry in", "partner answered 503 " + MARKUP);
+        browser.screenshot("console-retries");
+        press(1, "retry");
+        browser.awaitText("#console tr", "2 attempts", "retry in");
     }
 
     private void releaseLock() throws Exception {

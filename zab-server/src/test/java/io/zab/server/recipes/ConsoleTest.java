@@ -116,6 +116,32 @@ class ConsoleTest {
     }
 
     @Test
+    void discardOfAllDeadLettersWritesOneAuditRecord() throws Throwable {
+        ConsoleData.bury(zab, "audited", Codec.longs(), Collections.nCopies(500, 1L), "Timeout");
+
+        assertThat(post("discard-all?name=audited", "")).isEqualTo(400);
+        assertThat(auditOf(() -> assertThat(command(0, "queue discard-all audited --filter time --yes"))
+                        .isEqualTo("500\n")))
+                .containsExactly(
+                        "discard all dead letters with cause \"time\" of queue \"audited\" by \"127.0.0.1\": done");
+    }
+
+    @Test
+    void commandsShowAndEndTheWaitForARetry() throws Exception {
+        RawClient.await("mount version 5", () -> zab.mount().activeVersion() >= 5);
+        String id = command(0, "queue offer hooks event").strip();
+        String receipt =
+                command(0, "queue take hooks --no-ack").lines().findFirst().orElseThrow();
+        assertThat(command(0, "queue consumers hooks")).endsWith("connected\t1\t0\n");
+        command(0, "queue nack hooks " + receipt + " --delay 3600000 --cause 503");
+
+        assertThat(command(0, "queue retries hooks")).matches(id + "\t1\t\\S+Z\tevent\t503\n");
+        assertThat(command(0, "queue show hooks " + id)).contains("cause\t503\ndue\t");
+        command(0, "queue retry hooks " + id);
+        assertThat(command(0, "queue take hooks")).isEqualTo("event\n");
+    }
+
+    @Test
     void jobListHasMoreThanOnePage() throws Exception {
         for (int i = 0; i < 105; i++) {
             zab.job("many/" + i, Schedule.every(Duration.ofDays(1))).pause().get();

@@ -21,6 +21,8 @@ public enum Feature {
     INSTANCES(4),
     MESSAGE_HISTORY(4),
     LAPSING_OWNERS(4),
+    BOUNDED_DELIVERIES(5),
+    MESSAGE_NOTES(5),
     KEY_CHANGES(5),
     TRACES(5),
     SEPARATE_TOKENS(5);

@@ -20,6 +20,17 @@ public record Message(
         return new Message(queue, priority, value, next, attemptsSoFar, token, ClaimId.NONE);
     }
 
+    /** Returns whether the message is delayed after a failed attempt, rather than by its offer. */
+    public boolean awaitsRetry() {
+        return status == Status.DELAYED && attempts > 0;
+    }
+
+    /** Returns an equal message that shares its queue's name and its absent taker with the others. */
+    public Message compact() {
+        return new Message(
+                queue.intern(), priority, value, status, attempts, token, taker.isNone() ? ClaimId.NONE : taker);
+    }
+
     public Message leasedTo(ClaimId claim, long zxid) {
         return new Message(queue, priority, value, Status.LEASED, attempts + 1, zxid, claim);
     }

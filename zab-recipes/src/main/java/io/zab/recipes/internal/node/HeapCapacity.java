@@ -3,6 +3,7 @@ package io.zab.recipes.internal.node;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.queue.QueueState;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +30,7 @@ final class HeapCapacity {
 
     private final RecipeProcess process;
     private final ReplicatedState state;
+    private final QueueState queues;
     private volatile long credit;
     private long measuredCredit;
     private long[] measuredAllowances = {};
@@ -36,9 +38,10 @@ final class HeapCapacity {
     private long collectAt;
     private long collectionGap = COLLECTION_GAP_MIN_NANOS;
 
-    HeapCapacity(RecipeProcess process, ReplicatedState state) {
-        this.process = process;
-        this.state = state;
+    HeapCapacity(RecipeNode node) {
+        this.process = node.process();
+        this.state = node.state();
+        this.queues = node.parts().queues();
     }
 
     /** Any thread. */
@@ -76,7 +79,8 @@ final class HeapCapacity {
         }
         // The serial and the parallel collector keep only two thirds of the heap for old objects.
         long room = Math.min(estimate() + PROGRAM_BYTES, heap() / 3 * 2)
-                - process.host().usedHeapBytes();
+                - process.host().usedHeapBytes()
+                - queues.growthBytes();
         // An overwrite can use up the padding and half of the store's charge without growth, so neither shows room.
         long charged = state.footprint() - state.usage().padding() + storeBytes / 2;
         long shown =

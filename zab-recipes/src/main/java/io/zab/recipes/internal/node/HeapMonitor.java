@@ -57,7 +57,7 @@ public final class HeapMonitor implements StateListener {
         this.node = node;
         this.process = node.process();
         this.state = node.state();
-        this.capacity = new HeapCapacity(process, state);
+        this.capacity = new HeapCapacity(node);
         this.reports = new HeapReports(node);
     }
 

@@ -19,7 +19,8 @@ import java.util.Optional;
  * or clock, so the simulator runs it too. The process's monitor guards the state. The methods for the host take it themselves.
  */
 public final class RecipeNode {
-    private final RecipeParts parts = RecipeParts.create(new DeadLetterLog(this));
+    private final QueueWarnings queueWarnings = new QueueWarnings(this);
+    private final RecipeParts parts = RecipeParts.create(queueWarnings);
     private final ReplicatedState state = parts.state();
     private final NodeViews views = new NodeViews(this);
     private final RecipeProcess process;
@@ -78,6 +79,10 @@ public final class RecipeNode {
 
     public HeapMonitor heap() {
         return heap;
+    }
+
+    public QueueWarnings queueWarnings() {
+        return queueWarnings;
     }
 
     ShadowedNames names() {

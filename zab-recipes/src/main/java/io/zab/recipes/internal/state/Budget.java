@@ -87,7 +87,8 @@ public final class Budget extends RecipeState<BudgetCommand> {
         return heaps.rows();
     }
 
-    long reserve() {
+    /** Returns the memory that claims may use above the limit. Deliveries and failures get shares of the same size. */
+    public long reserve() {
         return Math.max(RESERVE_MIN_BYTES, Math.min(Limits.RESERVED_BYTES, smallest.capacity() / MARGIN_DIVISOR));
     }
 

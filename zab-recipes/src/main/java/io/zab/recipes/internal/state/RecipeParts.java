@@ -20,13 +20,13 @@ public record RecipeParts(
         LatchState latches,
         JobState jobs) {
     /** Creates an empty state. */
-    public static RecipeParts create(QueueState.DeathListener onDeadLetter) {
+    public static RecipeParts create(QueueState.Listener listener) {
         ReplicatedState state = new ReplicatedState();
         state.add(new BarrierState(state));
         return new RecipeParts(
                 state,
                 state.add(new LockState(state)),
-                state.add(new QueueState(state, onDeadLetter)),
+                state.add(new QueueState(state, listener)),
                 state.add(new ConfigState(state)),
                 state.add(new WorkState(state)),
                 state.add(new CounterState(state)),

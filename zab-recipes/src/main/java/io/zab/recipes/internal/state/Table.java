@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.function.BiFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongBiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     private long bytes;
     private int firstVersion = 1;
     private boolean optional;
+    private UnaryOperator<V> compaction = UnaryOperator.identity();
 
     public Table(Codec<K> keys, Codec<V> values, ToLongBiFunction<K, V> charge) {
         this(keys, values, charge, null);
@@ -54,6 +56,12 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     public Table<K, V> optional() {
         optional = true;
         return since(3);
+    }
+
+    /** Replaces each row of a snapshot by an equal one that shares memory, so that a restart needs no more heap. */
+    public Table<K, V> compactedBy(UnaryOperator<V> compaction) {
+        this.compaction = compaction;
+        return this;
     }
 
     @Override
@@ -165,7 +173,7 @@ public final class Table<K extends Comparable<K>, V> implements Section {
     public Runnable read(DataInput in) throws IOException {
         Table<K, V> read = new Table<>(keys, values, charge);
         for (int left = in.readInt(); left > 0; left--) {
-            read.put(keys.read(in), values.read(in));
+            read.put(keys.read(in), compaction.apply(values.read(in)));
         }
         return () -> {
             rows = read.rows;

@@ -294,7 +294,8 @@ class SmallHeapTest {
             fillTo(2000, 100);
             cluster.advance(CHECKS);
         }
-        assertThat(state().footprint()).isBetween(700L * KIB, 800L * KIB);
+        // The messages take half of their charges, and another quarter stays free for their timers and notes.
+        assertThat(state().footprint()).isBetween(500L * KIB, 540L * KIB);
 
         deploy(3, 400);
         assertThat(problem(3)).isEmpty();

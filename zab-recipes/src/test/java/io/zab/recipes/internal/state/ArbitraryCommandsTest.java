@@ -30,6 +30,7 @@ import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Tick;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
@@ -93,6 +94,7 @@ class ArbitraryCommandsTest {
             Map.entry(90, InstanceCommand.class),
             Map.entry(91, FailWithFrames.class),
             Map.entry(92, DeleteBatch.class),
+            Map.entry(97, RetryCommand.class),
             Map.entry(104, KeyChange.class),
             Map.entry(105, TracedOffer.class),
             Map.entry(18, LockCommand.class),
@@ -213,7 +215,7 @@ class ArbitraryCommandsTest {
             return odd || plain != Kind.class
                     ? pick(plain.getEnumConstants())
                     : pick(Kind.LOCK, Kind.SEMAPHORE, Kind.SEMAPHORE);
-        } else if (plain == long.class) {
+        } else if (plain == long.class || plain == Long.class) {
             return odd ? pick(-1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE) : arbitraryLong(name);
         } else if (plain == int.class) {
             return odd

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Heap;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.queue.OfferOptions;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the charges with the heap that a restored state takes. Such a state shares no names or values. */
@@ -58,6 +61,44 @@ class ChargesTest {
         Reference.reachabilityFence(snapshot);
 
         assertThat(share).isBetween(0.25, 1.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 1, false", "5, 1, true", "5, 2, false", "5, 2, true", "4, 1, false", "4, 2, false"})
+    void heapThatFailedMessagesTakeWasChargedAtTheirOffers(int version, int maxAttempts, boolean distinct)
+            throws IOException {
+        ScriptedCluster cluster = ScriptedCluster.atVersion(version);
+        cluster.node(2).connected = false;
+        cluster.node(3).connected = false;
+        Engine zab = cluster.zab(1);
+        var queue = zab.queue(
+                "shop:orders",
+                Codec.bytes(),
+                QueueOptions.defaults().maxAttempts(maxAttempts).countCrashes(false));
+        for (int i = 0; i < ROWS; i++) {
+            cluster.await(queue.offer(new byte[8]));
+        }
+        Budget budget = cluster.node(1).recipes.state().budget();
+        cluster.await(
+                zab.process().submit(null, new BudgetCommand.ReportHeap(new Heap(cluster.usedBytes(), 0)), set -> set));
+        long accepted = cluster.usedBytes();
+        for (int i = 0; i < ROWS; i++) {
+            var message = cluster.await(queue.take(Duration.ofHours(1), Duration.ZERO))
+                    .orElseThrow();
+            cluster.await(message.nack(Duration.ofHours(1), (distinct ? i : 0) + "x".repeat(150)));
+        }
+        byte[] snapshot = cluster.node(1).snapshot();
+        long before = liveHeap();
+
+        cluster.node(2)
+                .recipes
+                .state()
+                .read(new DataInputStream(new ByteArrayInputStream(snapshot)))
+                .run();
+
+        assertThat(liveHeap() - before).isLessThan(accepted + budget.reserve() / 2);
+        Reference.reachabilityFence(cluster);
+        Reference.reachabilityFence(snapshot);
     }
 
     private static CompletableFuture<?> add(Engine zab, String kind, String name) {

@@ -78,7 +78,8 @@ public final class ConsoleEndpoint {
             @Nullable String name,
             @Nullable Long seen,
             @Nullable Long to,
-            @Nullable String value) {
+            @Nullable String value,
+            @Nullable String filter) {
         String denial = denial(Objects.toString(secret, ""));
         if (denial != null) {
             return new WebEndpointResponse<>(Map.of("error", denial), FORBIDDEN);
@@ -93,7 +94,8 @@ public final class ConsoleEndpoint {
                                 target,
                                 seen == null ? Operations.ABSENT : seen,
                                 to == null ? Operations.ABSENT : to,
-                                value)
+                                value,
+                                Objects.toString(filter, ""))
                         .thenApply(done -> Operations.response(target, done)));
     }
 

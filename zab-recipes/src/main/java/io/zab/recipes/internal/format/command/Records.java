@@ -61,6 +61,7 @@ public final class Records {
             new Part<>(91, FailWithFrames.class),
             new Part<>(92, DeleteBatch.class),
             new Part<>(96, UpgradeCommand.class),
+            new Part<>(97, RetryCommand.class),
             new Part<>(104, KeyChange.class),
             new Part<>(105, TracedOffer.class));
 

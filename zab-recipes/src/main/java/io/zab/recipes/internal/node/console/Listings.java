@@ -13,21 +13,16 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.state.lock.LockState;
-import io.zab.recipes.internal.state.queue.MessageHistory;
-import io.zab.recipes.internal.state.queue.MessageTables;
 import io.zab.recipes.job.JobStatus;
-import io.zab.recipes.queue.QueueStats;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,12 +45,17 @@ public final class Listings {
     /**
      * A request for one page. Absent text is empty.
      *
-     * @param name the queue of {@code messages} and {@code dead}, the key of {@code history}, or a prefix for {@code usage}
+     * @param name the queue of a list of messages or consumers, the key of {@code history}, or a prefix for {@code usage}
      * @param filter text that a row's name or error must contain, in any case
      * @param after the {@code cursor} of the previous page
      * @param id selects one message or revision, with its whole value; 0 for all
+     * @param seen leaves out the dead letters that died after this zxid
      */
-    public record Query(String name, String filter, String after, int max, long id) {
+    public record Query(String name, String filter, String after, int max, long id, long seen) {
+        public Query(String name, String filter, String after, int max, long id) {
+            this(name, filter, after, max, id, Long.MAX_VALUE);
+        }
+
         public Query {
             Checks.require(Checks.range("max", max, 1, PAGE_MAX));
         }
@@ -64,30 +64,39 @@ public final class Listings {
     private final RecipeNode node;
     private final RecipeProcess process;
     private final boolean showsValues;
+    private final QueueLists queues;
 
     public Listings(Coordination zab, boolean showsValues) {
-        this.node = RecipeNode.of(zab);
+        this(RecipeNode.of(zab), showsValues);
+    }
+
+    Listings(RecipeNode node, boolean showsValues) {
+        this.node = node;
         this.process = node.process();
         this.showsValues = showsValues;
+        this.queues = new QueueLists(node, showsValues);
     }
 
     /** Completes with the {@code entries}, the {@code total} that match, and a {@code cursor} if more follow. */
     public CompletableFuture<Map<String, @Nullable Object>> page(String list, Query query, Executor threads) {
-        if (list.equals("budget")) {
+        if (List.of("messages", "retries", "dead", "consumers").contains(list)) {
+            Checks.require(Checks.name("name", query.name));
+        }
+        if (list.equals("dead")) {
+            return deadLetters(query, threads);
+        } else if (list.equals("budget")) {
             return process.read(() -> true, current -> process.callLocked(() -> Budgets.describe(node)));
         }
         CompletableFuture<Supplier<Stream<Row>>> rows = switch (list) {
             case "jobs" -> afterRead(this::jobs);
-            case "queues" -> afterRead(() -> queues(false));
-            case "backlogs" -> afterRead(() -> queues(true));
+            case "queues" -> afterRead(() -> queues.queues(false));
+            case "backlogs" -> afterRead(() -> queues.queues(true));
             case "usage" -> afterRead(() -> usage(query.name));
             case "namespaces" -> afterRead(this::namespaces);
             case "instances" -> afterRead(() -> InstanceList.read(node));
             case "holds" -> afterRead(this::holds);
-            case "dead", "messages" -> {
-                Checks.require(Checks.name("name", query.name));
-                yield afterRead(() -> messages(query, list.equals("dead")));
-            }
+            case "consumers" -> afterRead(() -> queues.consumers(query.name));
+            case "messages", "retries" -> afterRead(() -> queues.messages(list, query, 0));
             case "settings" -> entries("", new ArrayList<>()).thenApply(all -> () -> settings(all));
             case "history" ->
                 node.engine()
@@ -102,7 +111,7 @@ public final class Listings {
                 throw new RefusedException(
                         RefusedException.NOT_FOUND,
                         "There is no list " + Checks.quote(list)
-                                + ". Use jobs, instances, queues, backlogs, messages, dead, holds, settings, history"
+                                + ". Use jobs, instances, queues, backlogs, messages, retries, dead, consumers, holds, settings, history"
                                 + ", usage, budget or namespaces");
         };
         return rows.thenApplyAsync(found -> select(found.get(), query), threads);
@@ -113,19 +122,25 @@ public final class Listings {
         return process.read(() -> true, current -> node).thenApplyAsync(purge::preview, threads);
     }
 
+    /** Adds the position {@code seen}, with which an action selects the same {@link DeadLetters}. */
+    private CompletableFuture<Map<String, @Nullable Object>> deadLetters(Query query, Executor threads) {
+        return process.read(node.state()::zxid, zxid -> Math.min((Long) zxid, query.seen))
+                .thenApplyAsync(
+                        seen -> withLarge(select(queues.messages("dead", query, seen), query), "seen", seen), threads);
+    }
+
     private CompletableFuture<Supplier<Stream<Row>>> afterRead(Supplier<Stream<Row>> rows) {
         return process.read(() -> true, current -> rows);
     }
 
     private static Map<String, @Nullable Object> select(Stream<Row> rows, Query query) {
-        String filter = query.filter.toLowerCase(Locale.ROOT);
         // Only one page is kept, because the list may be as large as the free heap.
         PriorityQueue<Row> first =
                 new PriorityQueue<>(Comparator.comparing(Row::cursor).reversed());
         int total = 0;
         for (Iterator<Row> all = rows.iterator(); all.hasNext(); ) {
             Row row = all.next();
-            if (filter.isEmpty() || row.searched().toLowerCase(Locale.ROOT).contains(filter)) {
+            if (Row.matches(row.searched(), query.filter)) {
                 total++;
                 if (row.cursor().compareTo(query.after) > 0) {
                     first.add(row);
@@ -199,16 +214,8 @@ public final class Listings {
         return withLarge(row, "token", current.map(JobStatus.Run::token).orElse(null));
     }
 
-    private Stream<Row> queues(boolean longestFirst) {
-        return Backlog.read(node).stream()
-                .map(each -> new Row(
-                        longestFirst ? descending(each.messages(), each.queue()) : each.queue(),
-                        each.queue(),
-                        () -> queue(each.queue(), each.stats(), each.oldest())));
-    }
-
     /** Returns a cursor that is no longer than a name may be. */
-    private static String descending(long size, String name) {
+    static String descending(long size, String name) {
         return sortable(Long.MAX_VALUE - size) + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -234,60 +241,6 @@ public final class Listings {
                             "count", user.entries(),
                             "bytes", user.bytes(),
                             "deletable", user.canBePurged()));
-        });
-    }
-
-    private static Map<String, @Nullable Object> queue(String name, QueueStats stats, long oldest) {
-        return object(
-                "queue",
-                name,
-                "ready",
-                stats.ready(),
-                "delayed",
-                stats.delayed(),
-                "leased",
-                stats.leased(),
-                "dead",
-                stats.dead(),
-                "bytes",
-                stats.bytes(),
-                "oldest",
-                Row.time(oldest));
-    }
-
-    /** An id selects a message of the list {@code messages} even if it has died. */
-    private Stream<Row> messages(Query query, boolean dead) {
-        MessageTables view =
-                process.callLocked(() -> MessageTables.of(node.parts().queues()));
-        return stream(view.messages())
-                .filter(row -> row.value().queue().equals(query.name) && (query.id == 0 || query.id == row.key()))
-                .filter(row -> row.value().status() == Message.Status.DEAD ? dead || query.id != 0 : !dead)
-                .map(row -> message(view, row.key(), row.value(), query.id != 0));
-    }
-
-    private Row message(MessageTables view, long id, Message message, boolean whole) {
-        String cause = Objects.requireNonNullElse(view.causes().get(id), "");
-        String state = message.status().name().toLowerCase(Locale.ROOT);
-        return new Row(sortable(id), message.status() == Message.Status.DEAD ? cause : state, () -> {
-            MessageHistory.Death death = view.deaths().get(id);
-            Map<String, @Nullable Object> row = object(
-                    "attempts",
-                    message.attempts(),
-                    "crashes",
-                    Objects.requireNonNullElse(view.crashes().get(id), 0L),
-                    "cause",
-                    cause,
-                    "state",
-                    state,
-                    "priority",
-                    message.priority(),
-                    "offered",
-                    Row.time(view.offerTime(id)),
-                    "died",
-                    death == null ? null : Row.time(death.time()),
-                    "frames",
-                    death == null ? List.of() : death.frames().lines().toList());
-            return withValue(withLarge(row, "id", id), message.value(), whole);
         });
     }
 

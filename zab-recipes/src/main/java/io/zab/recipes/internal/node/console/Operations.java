@@ -11,6 +11,7 @@ import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.job.JobControl;
@@ -42,21 +43,32 @@ public final class Operations {
     private final String actor;
 
     public Operations(Coordination zab, String actor) {
-        this.node = RecipeNode.of(zab);
+        this(RecipeNode.of(zab), actor);
+    }
+
+    Operations(RecipeNode node, String actor) {
+        this.node = node;
         this.engine = node.engine();
         this.config = engine.config();
         this.actor = actor;
     }
 
+    /** Performs an action without a filter. */
+    public CompletableFuture<?> perform(
+            OperatorAction action, String name, long seen, long to, @Nullable String value) {
+        return perform(action, name, seen, to, value, "");
+    }
+
     /**
      * Performs an action, unless its target has changed since the operator saw it.
      *
-     * @param seen the token, message id or current revision that the operator saw; 0 for a key that does not exist
+     * @param seen the token, message id, list position or current revision that the operator saw; 0 for a key that does not exist
      * @param to the revision that a rollback restores
      * @param value the text to set
+     * @param filter text that the causes of the selected dead letters contain
      */
     public CompletableFuture<?> perform(
-            OperatorAction action, String name, long seen, long to, @Nullable String value) {
+            OperatorAction action, String name, long seen, long to, @Nullable String value, String filter) {
         if (action != OperatorAction.BUDGET) {
             Checks.require(Checks.name("name", name));
         }
@@ -75,6 +87,11 @@ public final class Operations {
                         .thenAccept(ended -> check(ended, RefusedException.STALE, "That hold has already ended"));
             case REDRIVE -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::redrive);
             case DISCARD -> onDeadLetter(action, name, required(seen, "the message's id"), WorkQueue::discard);
+            case REDRIVE_ALL, DISCARD_ALL ->
+                onDeadLetters(
+                        action == OperatorAction.REDRIVE_ALL,
+                        new DeadLetters(name, filter, required(seen, "the value from the list of dead letters")));
+            case RETRY -> retryNow(name, required(seen, "the message's id"));
             case SET -> setText(name, required(seen, "the key's revision, or 0 for a new key"), value);
             case ROLLBACK -> rollback(name, required(seen, "the key's revision, or 0 for a deleted key"), to);
         };
@@ -156,6 +173,23 @@ public final class Operations {
                 .thenAccept(found -> check(found, RefusedException.NOT_FOUND, "The queue has no dead letter " + id));
     }
 
+    private record Cleared(long count) {}
+
+    private CompletableFuture<Cleared> onDeadLetters(boolean redrive, DeadLetters letters) {
+        String action = (redrive ? "redrive" : "discard") + " all dead letters"
+                + (letters.filter().isEmpty() ? "" : " with cause " + Checks.quote(letters.filter())) + " of queue";
+        return logged(action, letters.queue(), letters.clear(node, redrive)).thenApply(Cleared::new);
+    }
+
+    private CompletableFuture<Void> retryNow(String name, long id) {
+        var retried = engine.process().submit(null, new RetryCommand.RetryNow(name, id), Boolean.class::cast);
+        return logged("retry message " + id + " of queue", name, retried)
+                .thenAccept(found -> check(
+                        found,
+                        RefusedException.NOT_FOUND,
+                        "The queue has no message " + id + " that waits for a retry"));
+    }
+
     /**
      * Deletes what a preview has described, and completes with the number of deleted entries.
      *
@@ -174,6 +208,9 @@ public final class Operations {
 
     /** Returns the members of the response to {@link #perform}. */
     public static Map<String, Object> response(String name, @Nullable Object result) {
+        if (result instanceof Cleared cleared) {
+            return Map.of("name", name, "count", cleared.count);
+        }
         String warning = result instanceof Written written ? written.warning : null;
         return warning == null ? Map.of("name", name) : Map.of("name", name, "warning", warning);
     }

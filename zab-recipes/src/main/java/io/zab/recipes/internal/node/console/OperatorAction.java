@@ -15,6 +15,9 @@ public enum OperatorAction {
     RELEASE,
     REDRIVE,
     DISCARD,
+    REDRIVE_ALL,
+    DISCARD_ALL,
+    RETRY,
     SET,
     ROLLBACK,
     BUDGET,
@@ -31,6 +34,6 @@ public enum OperatorAction {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

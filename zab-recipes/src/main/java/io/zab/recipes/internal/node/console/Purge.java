@@ -1,11 +1,9 @@
 package io.zab.recipes.internal.node.console;
 
-import io.zab.OutcomeUnknownException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.command.DeleteBatch;
-import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.state.Inventory;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +12,6 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -90,74 +87,31 @@ public record Purge(Category category, String name, boolean isPrefix) {
                 seen);
     }
 
-    /**
-     * Deletes the matches that are not newer than a preview, and completes with their number. Only one record is in flight,
-     * so the renewals of sessions never wait behind more.
-     */
+    /** Deletes the matches that are not newer than a preview, and completes with their number. */
     public CompletableFuture<Long> run(RecipeNode node, long seen) {
         return node.process().read(() -> true, current -> true).thenCompose(current -> {
-            Run run = new Run(
-                    node,
-                    category,
-                    matches(node, seen).filter(Inventory.Item::deletable).iterator());
-            run.proceed(0);
-            return run.result;
+            Iterator<Inventory.Item> items =
+                    matches(node, seen).filter(Inventory.Item::deletable).iterator();
+            return new Batches<>(node.process(), items, rest -> List.of(nextBatch(node, rest))).run();
         });
     }
 
-    private static final class Run {
-        final CompletableFuture<Long> result = new CompletableFuture<>();
-        private final RecipeNode node;
-        private final Category category;
-        private final Iterator<Inventory.Item> items;
-
-        Run(RecipeNode node, Category category, Iterator<Inventory.Item> items) {
-            this.node = node;
-            this.category = category;
-            this.items = items;
-        }
-
-        void proceed(long deleted) {
-            if (!items.hasNext()) {
-                result.complete(deleted);
-                return;
-            }
-            byte[] record = Records.encode(new DeleteBatch(category, nextBatch()));
-            var unused = node.process()
-                    .operation(completion -> node.process().proposeWithPriority(record, completion), Long.class::cast)
-                    .thenAcceptAsync(
-                            count -> proceed(deleted + count), node.process().host()::dispatch)
-                    .whenComplete((done, failure) -> {
-                        if (failure != null) {
-                            result.completeExceptionally(deleted == 0 ? failure : stopped(deleted, failure));
-                        }
-                    });
-        }
-
-        /** The batch's own failure may claim that nothing was changed. */
-        private static OutcomeUnknownException stopped(long deleted, Throwable failure) {
-            return new OutcomeUnknownException("The purge stopped after at least " + deleted
-                    + " entries. Run it again. Its last batch failed with: "
-                    + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
-        }
-
-        private List<DeleteBatch.Target> nextBatch() {
-            List<DeleteBatch.Target> batch = new ArrayList<>();
-            long free = Math.min(
-                            RECORD_BYTES_MAX,
-                            node.process().settings().payloadBytesMax().getAsInt())
-                    - OVERHEAD_BYTES;
-            long freed = 0;
-            do {
-                Inventory.Item item = items.next();
-                batch.add(new DeleteBatch.Target(item.name(), item.id()));
-                free -= OVERHEAD_BYTES + item.name().getBytes(StandardCharsets.UTF_8).length;
-                freed += item.bytes();
-            } while (batch.size() < DeleteBatch.TARGETS_MAX
-                    && free >= OVERHEAD_BYTES + Limits.NAME_BYTES
-                    && freed < FREED_BYTES_MAX
-                    && items.hasNext());
-            return batch;
-        }
+    private DeleteBatch nextBatch(RecipeNode node, Iterator<Inventory.Item> items) {
+        List<DeleteBatch.Target> batch = new ArrayList<>();
+        long free = Math.min(
+                        RECORD_BYTES_MAX,
+                        node.process().settings().payloadBytesMax().getAsInt())
+                - OVERHEAD_BYTES;
+        long freed = 0;
+        do {
+            Inventory.Item item = items.next();
+            batch.add(new DeleteBatch.Target(item.name(), item.id()));
+            free -= OVERHEAD_BYTES + item.name().getBytes(StandardCharsets.UTF_8).length;
+            freed += item.bytes();
+        } while (batch.size() < DeleteBatch.TARGETS_MAX
+                && free >= OVERHEAD_BYTES + Limits.NAME_BYTES
+                && freed < FREED_BYTES_MAX
+                && items.hasNext());
+        return new DeleteBatch(category, batch);
     }
 }

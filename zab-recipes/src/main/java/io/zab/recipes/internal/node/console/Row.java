@@ -3,6 +3,7 @@ package io.zab.recipes.internal.node.console;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param json returns null if the row has gone meanwhile
  */
 record Row(String cursor, String searched, Supplier<@Nullable Map<String, @Nullable Object>> json) {
+    static boolean matches(String searched, String filter) {
+        return filter.isEmpty() || searched.toLowerCase(Locale.ROOT).contains(filter.toLowerCase(Locale.ROOT));
+    }
+
     /** Formats Unix milliseconds, where 0 means unknown. */
     static @Nullable String time(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();

@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the crashes of messages, isolates those that may have caused them, and keeps the causes of dead letters. A
- * crash is a delivery that ended because its consumer died or was cut off. The tables are empty before mount version 3.
+ * Counts the crashes of messages, isolates those that may have caused them, and keeps the causes of dead letters until
+ * {@link MessageNotes} does. A crash is a delivery that ended because its consumer died or was cut off. The tables are empty before mount version 3.
  *
  * <p>A session holds at most one isolated message, and gets no other message of that queue meanwhile. Unless {@link
  * DeliveryLimits} covers the take, only a crash in isolation can make a dead letter, so a message that kills its
@@ -29,7 +29,7 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     /** How long an isolated message holds its queue up for running handlers, which may never return. */
     private static final long DRAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** This much of a cause is not charged, because a message must be able to die while the state is full. */
-    private static final int FREE_CAUSE_CHARS = 80;
+    private static final int FREE_CAUSE_CHARS = MessageNotes.SHORT_CAUSE_CHARS;
 
     /**
      * @param draining whether the message waits for a session that holds no other message of its queue
@@ -41,8 +41,9 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     private final Table<Long, Long> crashes = new Table<>(Codec.longs(), Codec.longs(), (id, count) -> 0);
     private final Table<Long, Isolation> isolations =
             new Table<>(Codec.longs(), Codec.records(Isolation.class), (id, isolation) -> 0);
-    private final Table<Long, String> causes =
-            new Table<>(Codec.longs(), Codec.strings(), (id, cause) -> charge(cause));
+    private final Table<Long, String> causes = new Table<Long, String>(
+                    Codec.longs(), Codec.strings(), (id, cause) -> charge(cause))
+            .compactedBy(String::intern);
     /** A set: the values are 0. */
     private final Table<ClaimId, Long> consumerTakes = new Table<>(ClaimId.CODEC, Codec.longs(), (take, none) -> 0);
 
@@ -90,17 +91,15 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
         return count == null ? 0 : count.intValue();
     }
 
-    String cause(long id) {
-        return Objects.requireNonNullElse(causes.get(id), "");
-    }
-
     MessageTables view() {
         return new MessageTables(
                 queues.messages(),
                 causes.rows(),
                 crashes.rows(),
                 queues.history.offerTimes.rows(),
-                queues.history.deaths.rows());
+                queues.history.deaths.rows(),
+                queues.notes.notes.rows(),
+                queues.notes.texts.table.rows());
     }
 
     boolean isIsolated(long id) {
@@ -181,9 +180,9 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
 
     void onDied(long id, String cause) {
         endIsolation(id);
-        if (isActive()) {
+        if (isActive() && !queues.notes.isActive()) {
             boolean fits = state.checkMemory(charge(cause)) == null;
-            causes.put(id, fits ? cause : FailureText.of(cause.substring(0, FREE_CAUSE_CHARS)));
+            causes.put(id, (fits ? cause : FailureText.of(cause.substring(0, FREE_CAUSE_CHARS))).intern());
         }
     }
 

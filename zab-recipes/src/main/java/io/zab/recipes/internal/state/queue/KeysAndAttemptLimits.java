@@ -91,8 +91,11 @@ public final class KeysAndAttemptLimits extends RecipeState<OwnBoundsCommand> {
         }
         // Forgetting a key early instead would let a retry duplicate its message.
         if (first == null && known.size() >= keyed.maxKeys()) {
-            return Refusal.limit(Kind.QUEUE.named(queue) + " remembers " + known.size() + " offer keys, and maxKeys is "
-                    + keyed.maxKeys() + ". Try again later, raise maxKeys, or shorten the key retention");
+            Refusal full = Refusal.limit(
+                    Kind.QUEUE.named(queue) + " remembers " + known.size() + " offer keys, and maxKeys is "
+                            + keyed.maxKeys() + ". Try again later, raise maxKeys, or shorten the key retention");
+            queues.listener.onFull(queue, full);
+            return full;
         }
         Object result = queues.offer(keyed.offer(), false, Charges.ofOfferKey(queue, keyed.key()));
         if (result instanceof Long id) {

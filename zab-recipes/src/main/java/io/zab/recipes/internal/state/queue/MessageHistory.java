@@ -26,10 +26,12 @@ public final class MessageHistory extends RecipeState<FailWithFrames> {
      */
     final Table<Long, Long> offerTimes = new Table<>(Codec.longs(), Codec.longs(), (id, time) -> 0);
 
-    final Table<Long, Death> deaths = new Table<>(
-            Codec.longs(),
-            Codec.records(Death.class),
-            (id, death) -> 2L * death.frames().length());
+    /** From mount version 5 on, {@link MessageNotes} records the deaths instead. */
+    final Table<Long, Death> deaths = new Table<Long, Death>(
+                    Codec.longs(),
+                    Codec.records(Death.class),
+                    (id, death) -> 2L * death.frames().length())
+            .compactedBy(death -> new Death(death.time(), death.frames().intern()));
 
     MessageHistory(ReplicatedState state, QueueState queues) {
         super(state, FailWithFrames.class);
@@ -42,15 +44,16 @@ public final class MessageHistory extends RecipeState<FailWithFrames> {
     protected Object apply(FailWithFrames command) {
         Object result = queues.attempts.apply(command.fail());
         long id = command.fail().nack().id();
-        Death death = deaths.get(id);
-        if (result.equals(true) && death != null) {
+        if (result.equals(true)) {
             String frames = command.frames().stream()
                     .limit(FailureText.FRAMES_MAX)
                     .map(FailureText::of)
                     .collect(Collectors.joining("\n"));
-            if (state.checkMemory(2L * frames.length()) == null) {
-                deaths.put(id, new Death(death.time(), frames));
+            Death death = deaths.get(id);
+            if (death != null && state.checkMemory(2L * frames.length()) == null) {
+                deaths.put(id, new Death(death.time(), frames.intern()));
             }
+            queues.notes.addFrames(id, MessageTables.of(queues).wasDeadAt(id, state.zxid()), frames);
         }
         return result;
     }
@@ -64,7 +67,7 @@ public final class MessageHistory extends RecipeState<FailWithFrames> {
     }
 
     void onDied(long id) {
-        if (state.has(Feature.MESSAGE_HISTORY)) {
+        if (state.has(Feature.MESSAGE_HISTORY) && !queues.notes.isActive()) {
             deaths.put(id, new Death(state.leaderTimeMillis(), ""));
         }
     }

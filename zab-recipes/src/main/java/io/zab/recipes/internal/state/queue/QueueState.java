@@ -6,6 +6,7 @@ import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Message.Status;
@@ -41,11 +42,14 @@ public final class QueueState extends RecipeState<QueueCommand> {
      * @param order the zxid of the take
      * @param message the id of the message that it holds; 0 while it waits
      */
-    record Taker(String queue, long order, long leaseNanos, long message) {}
+    public record Taker(String queue, long order, long leaseNanos, long message) {}
 
-    /** Learns of each new dead letter while its record is applied. It must not change the state. */
-    public interface DeathListener {
+    /** Learns of dead letters and full queues while their record is applied. It must not change the state. */
+    public interface Listener {
         void onDied(long id, Message leased, String cause);
+
+        /** An offer has exceeded one of its queue's own bounds. */
+        void onFull(String queue, Refusal refusal);
     }
 
     public final AttemptState attempts;
@@ -53,17 +57,19 @@ public final class QueueState extends RecipeState<QueueCommand> {
     public final DeliveryLimits limits;
     public final MessageHistory history;
     public final MessageTraces traces;
-    private final DeathListener deaths;
+    final MessageNotes notes;
+    final Listener listener;
     private final KeysAndAttemptLimits extension;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues = new Table<>(
             Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Charges.ofRow(name), (name, row) -> name);
 
-    private final Table<Long, Message> messages = new Table<>(
-            Codec.longs(),
-            Codec.records(Message.class),
-            (id, message) -> Charges.ofRow(message.queue()) + message.value().length,
-            (id, row) -> row.queue());
+    private final Table<Long, Message> messages = new Table<Long, Message>(
+                    Codec.longs(),
+                    Codec.records(Message.class),
+                    (id, message) -> Charges.ofRow(message.queue()) + message.value().length,
+                    (id, row) -> row.queue())
+            .compactedBy(Message::compact);
     private final Table<ClaimId, Taker> takers = new Table<>(
             ClaimId.CODEC,
             Codec.records(Taker.class),
@@ -74,16 +80,18 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
 
-    public QueueState(ReplicatedState state, DeathListener deaths) {
+    public QueueState(ReplicatedState state, Listener listener) {
         super(state, QueueCommand.class);
         extension = new KeysAndAttemptLimits(state, this);
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
         history = new MessageHistory(state, this);
+        notes = new MessageNotes(state);
+        this.listener = listener;
         traces = state.add(new MessageTraces(state, this));
         state.add(new KeyChanges(state, this));
-        this.deaths = deaths;
+        state.add(new Retries(state, this));
         state.addOverhead(queues, Charges.ROW_BYTES);
     }
 
@@ -97,6 +105,19 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Returns all messages by id. */
     public PersistentMap<Long, Message> messages() {
         return messages.rows();
+    }
+
+    /** Returns all takes, waiting or not. */
+    public PersistentMap<ClaimId, Taker> takers() {
+        return takers.rows();
+    }
+
+    /**
+     * Returns the heap that the messages may still gain without any check: a timer or a note each, or before mount version 5
+     * the rows of a dead letter. Their charges include it, but a measurement of the heap does not.
+     */
+    public long growthBytes() {
+        return (long) messages.size() * (notes.isActive() ? MessageNotes.ROW_BYTES : Charges.ROW_BYTES / 2);
     }
 
     /** Returns the id of the message that an existing take holds; 0 while it waits. */
@@ -186,13 +207,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
                 checkCapacity(offer),
                 state.checkMemory(offer.queue(), 2 * Charges.ofRow(offer.queue()) + offer.value().length + keyBytes));
         if (refusal != null) {
+            if (refusal.equals(checkCapacity(offer))) {
+                listener.onFull(offer.queue(), refusal);
+            }
             return refusal;
         }
         create(offer.queue(), offer.bounds());
         long id = state.zxid();
         history.onOffered(id);
         Status status = offer.delayNanos() > 0 ? Status.DELAYED : Status.READY;
-        replace(id, new Message(offer.queue(), offer.priority(), offer.value(), status, 0, 0, ClaimId.NONE));
+        replace(id, new Message(offer.queue(), offer.priority(), offer.value(), status, 0, 0, ClaimId.NONE).compact());
         if (status == Status.DELAYED) {
             state.timers().start(this, id, offer.delayNanos());
         }
@@ -239,9 +263,10 @@ public final class QueueState extends RecipeState<QueueCommand> {
         QueueIndex index = indexes.get(take.queue());
         boolean available = index != null && attempts.admits(take.claim(), take.queue(), index);
         // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
-        // memory. The limit on claims per session bounds the excess.
+        // memory.
         boolean needsMemory = take.queues()
                 && (index == null || index.messages() == 0 || !(available || state.mayExceedBudget(take.claim())));
+        needsMemory |= (available || take.queues()) && exceedsReserve(take, index);
         Refusal refusal = Checks.first(
                 state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
                 checkBounds(take.queue(), take.bounds(), sameBounds),
@@ -265,6 +290,18 @@ public final class QueueState extends RecipeState<QueueCommand> {
         state.registerClaim(take.claim(), this);
         changed.add(take.queue());
         return true;
+    }
+
+    /**
+     * Returns whether the takes have used their share of the reserve. A session may still hold one message of each queue, and
+     * one take may wait for it, so every queue drains.
+     */
+    private boolean exceedsReserve(QueueCommand.Take take, @Nullable QueueIndex index) {
+        long session = take.claim().session();
+        return state.has(Feature.BOUNDED_DELIVERIES)
+                && takers.bytes() > state.budget().reserve() / 2
+                && index != null
+                && (index.leases.containsKey(session) || (!index.hasReady() && !index.waiters.isEmpty()));
     }
 
     boolean cancel(String queue, long id) {
@@ -333,6 +370,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
             changed.add(old.queue());
             state.timers().cancel(this, id);
             timedOffers.forget(id);
+            notes.onChanged(id, old.status(), next == null ? null : next.status());
             if (takers.remove(old.taker()) != null) {
                 attempts.onLeaseEnded(id, old);
                 attempts.onTakeEnded(old.taker());
@@ -363,6 +401,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         } else {
             requeue(id, message.attempts(), delayNanos);
             attempts.endIsolation(id);
+            notes.onFailed(id, false, delayNanos, cause);
         }
     }
 
@@ -389,6 +428,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
                     id,
                     message,
                     limited ? AttemptCommand.CRASHED : AttemptCommand.CRASHED + " " + attempts.crashes(id) + " times");
+        } else {
+            notes.onFailed(id, false, 0, AttemptCommand.CRASHED);
         }
     }
 
@@ -400,7 +441,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
     private void onDied(long id, Message leased, String cause) {
         attempts.onDied(id, cause);
         history.onDied(id);
-        deaths.onDied(id, leased, cause);
+        notes.onFailed(id, true, 0, cause);
+        listener.onDied(id, leased, cause);
     }
 
     /** Gives a message any status but leased, without a timer. */

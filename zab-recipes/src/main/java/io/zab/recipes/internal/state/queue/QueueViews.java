@@ -30,6 +30,7 @@ public final class QueueViews {
     }
 
     public static Answer deadLetters(QueueState queues, Query.DeadLetters query) {
+        MessageTables tables = MessageTables.of(queues);
         return Answer.of(
                 queues
                         .deadLetters(query.name(), query.afterId(), Math.min(query.max(), Limits.PAGE_ENTRIES))
@@ -39,7 +40,7 @@ public final class QueueViews {
                                 dead.getKey(),
                                 dead.getValue(),
                                 queues.attempts.crashes(dead.getKey()),
-                                queues.attempts.cause(dead.getKey()))));
+                                tables.cause(dead.getKey()))));
     }
 
     public static Answer bounds(QueueState queues, String name) {

@@ -93,7 +93,8 @@ class GatewayTest {
                         .map(Class::getSimpleName))
                 .containsExactlyInAnyOrder(
                         ("Tick Suspect Refute ReleaseGone Offer Take Plan AskTime ReportTime UpgradeCommand Release Announce"
-                                        + " SetBudget SetQuota ReportHeap ForgetHeap Attach Forward Detach DetachAll Forget DeleteBatch")
+                                        + " SetBudget SetQuota ReportHeap ForgetHeap Attach Forward Detach DetachAll Forget DeleteBatch"
+                                        + " RetryNow ClearDead")
                                 .split(" "));
         assertThat(send(Records.encode(new SessionCommand.Suspect(0)))).isInstanceOf(Refusal.class);
     }

@@ -1,0 +1,120 @@
+package io.zab.recipes.internal.node.console;
+
+import static io.zab.recipes.internal.node.console.FailingQueue.HOUR;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Codec;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What messages gain after they were accepted stays within shares of the reserve, which is 1 MiB here. */
+class FailuresWhenFullTest {
+    private static final int MESSAGES = 3_000;
+    private static final long QUARTER = 256 << 10;
+    private static final String CAUSE = "x".repeat(150);
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final ReplicatedState state = cluster.node(2).recipes.state();
+
+    private FailingQueue fill(int maxAttempts) {
+        List.of(1, 2, 3).forEach(id -> cluster.node(id).heapBytes = 40 << 20);
+        FailingQueue queue = new FailingQueue(cluster, maxAttempts);
+        for (int i = 0; i < MESSAGES; i++) {
+            queue.offer();
+        }
+        cluster.advance(Duration.ofSeconds(3));
+        cluster.await(queue.node.process().submit(null, new BudgetCommand.SetBudget(state.usedBytes()), set -> set));
+        return queue;
+    }
+
+    @Test
+    void deadLettersWithOneCauseShareIt() {
+        FailingQueue queue = fill(1);
+        long accepted = state.footprint();
+        for (int i = 0; i < MESSAGES; i++) {
+            queue.fail(queue.take(), Duration.ZERO, CAUSE);
+        }
+
+        assertThat(state.footprint() - accepted).isLessThan(2_000);
+        assertThat(queue.page("dead", CAUSE.substring(0, 80))).containsEntry("total", MESSAGES);
+    }
+
+    @Test
+    void distinctCausesAreShortenedAndThenDropped() {
+        FailingQueue queue = fill(1);
+        long accepted = state.footprint();
+        for (int i = 0; i < MESSAGES; i++) {
+            queue.fail(queue.take(), Duration.ZERO, i + CAUSE);
+        }
+
+        assertThat(state.footprint() - accepted).isLessThan(QUARTER + 2_000);
+        assertThat(queue.stats().dead()).isEqualTo(MESSAGES);
+        assertThat(queue.rows("dead"))
+                .extracting(row -> row.get("cause").toString().length())
+                .containsOnly(80, 0);
+    }
+
+    @Test
+    void retriesGainLittleMoreThanTheirTimers() {
+        FailingQueue queue = fill(2);
+        long accepted = state.footprint();
+        for (int i = 0; i < MESSAGES; i++) {
+            queue.fail(queue.take(), HOUR, "Timeout");
+        }
+
+        assertThat(state.footprint() - accepted - MESSAGES * Charges.ROW_BYTES / 2)
+                .isLessThan(QUARTER + 2_000);
+        assertThat(queue.stats().delayed()).isEqualTo(MESSAGES);
+        assertThat(queue.rows("retries").get(0)).containsEntry("cause", "Timeout");
+    }
+
+    @Test
+    void deliveriesAreBoundedButEverySessionGetsOne() {
+        FailingQueue queue = fill(1);
+        List<Delivery<String>> held = new ArrayList<>();
+
+        assertThatThrownBy(() -> {
+                    while (held.size() < MESSAGES) {
+                        held.add(queue.take());
+                    }
+                })
+                .hasCauseInstanceOf(LimitExceededException.class);
+
+        assertThat(held).hasSizeBetween(1_000, 2_000);
+        var other = cluster.zab(3).queue("mails", Codec.strings(), QueueOptions.inherited());
+        assertThat(cluster.await(other.take(HOUR, Duration.ZERO))).isPresent();
+        held.subList(0, 2).forEach(delivery -> cluster.await(delivery.ack()));
+        assertThat(queue.take()).isNotNull();
+    }
+
+    @Test
+    void causesCountUntilTheirLastMessageLeavesAlsoAfterARestore() throws IOException {
+        FailingQueue queue = new FailingQueue(cluster, 2);
+        queue.offer();
+        cluster.await(queue.take().ack());
+        long empty = state.usedBytes();
+        long first = queue.offerAndFail(HOUR, CAUSE);
+        long one = state.usedBytes() - empty;
+        long second = queue.offerAndFail(HOUR, CAUSE);
+        assertThat(state.usedBytes() - empty).isLessThan(2 * one - 2 * CAUSE.length());
+
+        cluster.node(2).catchUpBySnapshot();
+        cluster.await(queue.mails.cancel(first));
+        assertThat(queue.rows("retries").get(0)).containsEntry("cause", CAUSE);
+        cluster.await(queue.mails.cancel(second));
+
+        assertThat(state.usedBytes()).isEqualTo(empty);
+        assertThat(cluster.node(2).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+}
