@@ -18,6 +18,7 @@ module io.zab {
             io.zab.recipes,
             io.zab.zookeeper;
     exports io.zab.concurrent to
+            io.zab.transport.netty,
             io.zab.recipes,
             io.zab.testkit;
     exports io.zab.protocol to

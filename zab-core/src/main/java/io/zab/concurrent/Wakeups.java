@@ -1,12 +1,12 @@
 package io.zab.concurrent;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a thread that decides many futures wake their waiting threads together. A thread that is woken at once takes the
+ * Lets a thread that works through a batch wake other threads once, at its end. A thread that is woken at once takes the
  * processor from the deciding thread, and then waits for a monitor that this thread still holds.
  *
  * <p>Confined to the deciding thread, which must call {@link #release} before it runs code that may block.
@@ -16,18 +16,32 @@ public final class Wakeups {
 
     private static final ThreadLocal<@Nullable Wakeups> DEFERRING = new ThreadLocal<>();
 
-    private final List<Thread> deferred = new ArrayList<>();
+    private Set<Runnable> deferred = new LinkedHashSet<>();
     private boolean deferring;
     private long sinceNanos;
 
     /** Wakes a thread now, or at the calling thread's next {@link #release}. */
     public static void wake(Thread thread) {
+        run(() -> LockSupport.unpark(thread));
+    }
+
+    /** Like {@link #wake}, for a short action that wakes a thread and never throws. Repeats of one object run once. */
+    public static void run(Runnable wakeup) {
         Wakeups own = DEFERRING.get();
         if (own == null) {
-            LockSupport.unpark(thread);
+            wakeup.run();
         } else {
-            own.deferred.add(thread);
+            own.deferred.add(wakeup);
         }
+    }
+
+    /** Defers wake-ups until the result is released. If this thread defers them already, it has no effect. */
+    public static Wakeups begin() {
+        Wakeups scope = new Wakeups();
+        if (DEFERRING.get() == null) {
+            scope.defer(0);
+        }
+        return scope;
     }
 
     /** Starts or continues to defer wake-ups. Those that have been deferred for too long happen now. */
@@ -47,8 +61,12 @@ public final class Wakeups {
         if (deferring) {
             deferring = false;
             DEFERRING.set(null);
-            deferred.forEach(LockSupport::unpark);
-            deferred.clear();
+            if (!deferred.isEmpty()) {
+                // Clearing a hash set takes as long as its largest size ever.
+                Set<Runnable> due = deferred;
+                deferred = new LinkedHashSet<>();
+                due.forEach(Runnable::run);
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.runtime.support;
 
+import io.zab.concurrent.Wakeups;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class Mailbox<T> {
     private final AtomicReference<@Nullable Node<T>> head = new AtomicReference<>();
     private final AtomicBoolean parked = new AtomicBoolean();
     private final ArrayList<T> taken = new ArrayList<>();
+    private final Runnable unpark = this::unpark;
     private volatile @Nullable Thread consumer;
     private boolean ended;
 
@@ -62,7 +64,14 @@ public final class Mailbox<T> {
 
     /** Wakes the consumer if it is parked. Any thread. */
     void wake() {
-        if (parked.get() && parked.compareAndSet(true, false)) {
+        if (parked.get()) {
+            Wakeups.run(unpark);
+        }
+    }
+
+    /** The flag stays set until now, so a producer that defers its wake-up holds up no other. */
+    private void unpark() {
+        if (parked.compareAndSet(true, false)) {
             LockSupport.unpark(consumer);
         }
     }

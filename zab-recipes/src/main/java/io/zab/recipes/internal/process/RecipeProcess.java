@@ -4,6 +4,7 @@ import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
+import io.zab.concurrent.Wakeups;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
@@ -159,6 +160,7 @@ public final class RecipeProcess {
         if (Thread.holdsLock(this)) {
             return action.get();
         }
+        Wakeups wakeups = Wakeups.begin();
         callers.lock();
         try {
             synchronized (this) {
@@ -169,6 +171,7 @@ public final class RecipeProcess {
             throw e;
         } finally {
             callers.unlock();
+            wakeups.release();
         }
     }
 

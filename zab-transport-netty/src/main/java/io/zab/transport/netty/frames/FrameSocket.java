@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.zab.concurrent.Wakeups;
 import io.zab.transport.netty.loop.Buffers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,6 +51,7 @@ public final class FrameSocket {
     private final Opening opening;
     private final Queue<byte[]> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
+    private final Runnable scheduleFlush = this::scheduleFlush;
     private final AtomicLong unsent = new AtomicLong();
     private volatile @Nullable String closing;
     private volatile byte @Nullable [] incoming;
@@ -145,9 +147,13 @@ public final class FrameSocket {
             unsent.addAndGet(frame.length);
             onBuffered.accept(frame.length);
             outbox.add(frame);
-            if (flushScheduled.compareAndSet(false, true)) {
-                execute(this::flush);
-            }
+            Wakeups.run(scheduleFlush);
+        }
+    }
+
+    private void scheduleFlush() {
+        if (flushScheduled.compareAndSet(false, true)) {
+            execute(this::flush);
         }
     }
 
@@ -273,9 +279,11 @@ public final class FrameSocket {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf in = (ByteBuf) message;
+            Wakeups wakeups = Wakeups.begin();
             try {
                 read(in);
             } finally {
+                wakeups.release();
                 in.release();
             }
         }
