@@ -25,4 +25,7 @@ class QueueOnClientsTest {
 
     @Nested
     class ConsumerScenarioCases extends ConsumerScenarioTest {}
+
+    @Nested
+    class TakingAheadCases extends TakingAheadTest {}
 }

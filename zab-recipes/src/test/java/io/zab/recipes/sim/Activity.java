@@ -23,6 +23,9 @@ enum Activity {
     REDELIVERIES,
     DEAD_LETTERS,
     PURGED_MESSAGES,
+    TAKES_AHEAD,
+    /** Messages that a consumer had taken ahead when it was killed or cut off. */
+    CRASHES_AHEAD,
     WATCH_RESETS,
     WATCH_EVENTS,
     EPHEMERAL_DELETIONS,

@@ -16,6 +16,7 @@ import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.RetryCommand;
+import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.state.queue.MessageTables;
@@ -49,7 +50,9 @@ final class QueueChecks {
     private final RecipeRun run;
     private final int messagesMax;
     private final AttemptChecks attempts;
+    private final AheadChecks ahead;
     private final Map<Long, Long> deliveryTimes = new HashMap<>();
+    private final Map<Long, Integer> priorities = new HashMap<>();
     private final Map<Long, Long> values = new HashMap<>();
     private final Map<ClaimId, QueueCommand.Take> takes = new HashMap<>();
     private final Map<String, Key> keys = new HashMap<>();
@@ -67,6 +70,7 @@ final class QueueChecks {
     QueueChecks(RecipeRun run, int messagesMax) {
         this.run = run;
         this.attempts = new AttemptChecks(run);
+        this.ahead = new AheadChecks(run);
         this.messagesMax = messagesMax;
     }
 
@@ -82,12 +86,17 @@ final class QueueChecks {
         return values.containsValue(value);
     }
 
+    int priorityOf(long id) {
+        return priorities.get(id);
+    }
+
     void onHandlerFailed(long id, long token) {
         failed.add(List.of(id, token));
     }
 
     void onHandedOver(long id, long token) {
         attempts.onHandedOver(id, token);
+        ahead.onHandedOver(id, token);
     }
 
     void checkAllHandedOver() {
@@ -108,6 +117,9 @@ final class QueueChecks {
         } else if (limited instanceof DeliveryCommand.Begin begin) {
             attempts.onBegun(begin.lease().id(), begin.lease().token());
             return begin.lease();
+        } else if (Records.decode(entry.bytes()) instanceof TakeAhead take) {
+            attempts.onConsumerTake(take.claim());
+            return take.asTake(take.bounds());
         } else if (attempt instanceof AttemptCommand.ConsumerTake take) {
             attempts.onConsumerTake(take.take().claim());
             return take.take();
@@ -126,6 +138,7 @@ final class QueueChecks {
         PersistentMap<Long, Message> after =
                 run.reference().node.parts().queues().messages();
         QueueCommand command = unwrap(entry);
+        ahead.afterRecord(entry, before);
         OwnBoundsCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
         Command decoded = Records.decode(entry.bytes());
         long cancelled = decoded instanceof KeyChange change ? onKeyChange(change, entry, after) : 0;
@@ -144,6 +157,7 @@ final class QueueChecks {
                     && row.value().status() != Message.Status.LEASED
                     && purge.targets()
                             .contains(new DeleteBatch.Target(row.value().queue(), id));
+            purged |= after.get(id) == null && ahead.wasPurged(row.value());
             if (purged) {
                 run.check(after.get(id) == null, "PurgeRemoves", "message %d survived its purge", id);
                 run.count(Activity.PURGED_MESSAGES);
@@ -303,6 +317,7 @@ final class QueueChecks {
             if (!offer.queue().equals(QueueWorkload.NAME)) {
                 attempts.accountFor(entry.zxid()); // RollingRestart waits for its own message.
             }
+            priorities.put(entry.zxid(), offer.priority());
             values.put(entry.zxid(), ByteBuffer.wrap(offer.value()).getLong());
             timers.put(entry.zxid(), new Timer(run.now(), offer.delayNanos()));
         } else if (command instanceof QueueCommand.Take take) {

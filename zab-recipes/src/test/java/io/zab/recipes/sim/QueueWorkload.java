@@ -20,6 +20,7 @@ import io.zab.recipes.queue.WorkQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,9 @@ final class QueueWorkload implements RecipeWorkload {
     private static final QueueOptions OTHER_OPTIONS =
             OPTIONS.maxMessages(10).maxAttempts(2).maxKeys(3).countCrashes(true);
     private static final int KEYS = 4;
+    private static final int QUICK_OFFERS = 80;
+
+    private record Handled(long id, int priority, long token) {}
 
     private final RecipeRun run;
     private final QueueChecks log;
@@ -50,6 +54,7 @@ final class QueueWorkload implements RecipeWorkload {
     private final boolean extended;
     private final Map<SimNode, QueueConsumer> draining = new LinkedHashMap<>();
     private long values;
+    private int quickOffers;
 
     QueueWorkload(RecipeRun run) {
         this.run = run;
@@ -74,7 +79,13 @@ final class QueueWorkload implements RecipeWorkload {
                 }
             }
             case 1, 2, 3 -> offer(node);
-            case 4 -> startConsumer(node);
+            case 4 -> {
+                if (run.oneIn(2)) {
+                    startConsumer(node);
+                } else {
+                    startQuickConsumer(node);
+                }
+            }
             case 10, 11 -> {
                 if (run.oneIn(3)) {
                     changeByKey(node);
@@ -182,6 +193,53 @@ final class QueueWorkload implements RecipeWorkload {
             }
         });
         node.after(run.upToLeases(4), () -> run.expect(node, consumer.stop(), stopped -> {}));
+    }
+
+    /** Its handler keeps the queue filled for a while, so that the consumer takes ahead. A few calls are slow, fail or kill the process. */
+    private void startQuickConsumer(SimNode node) {
+        WorkQueue<Long> queue = node.zab().queue(NAME, Codec.longs(), OPTIONS);
+        ConsumerOptions options = ConsumerOptions.defaults()
+                .lease(Duration.ofNanos(Math.max(Duration.ofMillis(100).toNanos(), run.upToLeases(4))))
+                .backoff(Duration.ZERO, Duration.ZERO)
+                .executor(task -> node.after(run.oneIn(60) ? run.upToLeases(0.5) : run.random.nextLong(50_000), task));
+        List<Handled> handled = new ArrayList<>();
+        int concurrency = run.oneIn(4) ? 2 : 1;
+        QueueConsumer consumer = queue.consume(concurrency, options, delivery -> {
+            run.guarded(() -> checkDelivery(node, delivery));
+            if (concurrency == 1) {
+                run.guarded(() -> checkOrder(delivery, handled));
+            }
+            if (run.isLoaded() && quickOffers > 0) {
+                quickOffers--;
+                offerNow(node, queue);
+            }
+            if (run.oneIn(150)) {
+                run.kill(node);
+            } else if (run.oneIn(40)) {
+                log.onHandlerFailed(delivery.id(), delivery.token());
+                throw new IOException("a simulated failure");
+            }
+        });
+        quickOffers = QUICK_OFFERS;
+        for (int i = 0; i < OPTIONS.maxMessages() / 2; i++) {
+            offerNow(node, queue);
+        }
+        node.after(run.upToLeases(4), () -> run.expect(node, consumer.stop(), stopped -> {}));
+    }
+
+    private void offerNow(SimNode node, WorkQueue<Long> queue) {
+        run.expect(node, queue.offer(++values, run.oneIn(8) ? 1 : 0, Duration.ZERO), id -> {});
+    }
+
+    /** One handler may see a message before one that was leased earlier only if the queue's order says so. */
+    private void checkOrder(Delivery<Long> delivery, List<Handled> earlier) {
+        Handled next = new Handled(delivery.id(), log.priorityOf(delivery.id()), delivery.token());
+        for (Handled last : earlier) {
+            boolean ordered =
+                    last.priority() > next.priority() || (last.priority() == next.priority() && last.id() < next.id());
+            run.check(ordered || last.token() <= next.token(), "HandlerOrder", "%s came before %s", last, next);
+        }
+        earlier.add(next);
     }
 
     private void take(SimNode node) {

@@ -294,6 +294,15 @@ final class RecipeRun implements Workload {
         return control.now();
     }
 
+    /** Kills a process after the current task, unless the faults have ended. */
+    void kill(SimNode node) {
+        control.after(0, () -> {
+            if (isLoaded() && node.isOpen()) {
+                control.restart(node.id(), false);
+            }
+        });
+    }
+
     int peers() {
         return control.peers();
     }

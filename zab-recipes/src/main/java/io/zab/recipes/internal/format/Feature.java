@@ -25,7 +25,8 @@ public enum Feature {
     MESSAGE_NOTES(5),
     KEY_CHANGES(5),
     TRACES(5),
-    SEPARATE_TOKENS(5);
+    SEPARATE_TOKENS(5),
+    TAKING_AHEAD(5);
 
     private final int version;
 

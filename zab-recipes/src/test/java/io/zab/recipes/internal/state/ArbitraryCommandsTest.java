@@ -32,6 +32,7 @@ import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.RetryCommand;
 import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.format.command.Tick;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.TracedOffer;
@@ -97,6 +98,7 @@ class ArbitraryCommandsTest {
             Map.entry(97, RetryCommand.class),
             Map.entry(104, KeyChange.class),
             Map.entry(105, TracedOffer.class),
+            Map.entry(110, TakeAhead.class),
             Map.entry(18, LockCommand.class),
             Map.entry(19, OwnBoundsCommand.class),
             Map.entry(21, NamedWorkerCommand.class)));

@@ -63,7 +63,8 @@ public final class Records {
             new Part<>(96, UpgradeCommand.class),
             new Part<>(97, RetryCommand.class),
             new Part<>(104, KeyChange.class),
-            new Part<>(105, TracedOffer.class));
+            new Part<>(105, TracedOffer.class),
+            new Part<>(110, TakeAhead.class));
 
     private static final Map<Integer, Part<?>> BY_CODE =
             PARTS.stream().collect(Collectors.toMap(Part::code, Function.identity()));

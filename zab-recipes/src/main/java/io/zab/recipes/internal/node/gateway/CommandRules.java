@@ -26,6 +26,7 @@ import io.zab.recipes.internal.format.command.NamedWorkerCommand;
 import io.zab.recipes.internal.format.command.OwnBoundsCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.SessionCommand;
+import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.format.command.TimedOfferCommand;
 import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.format.command.UnlaunchedRunCommand;
@@ -80,6 +81,7 @@ public final class CommandRules {
         named(OwnBoundsCommand.Take.class, PRIORITY, each -> each.take().queue());
         named(AttemptCommand.ConsumerTake.class, PRIORITY, each -> each.take().queue());
         named(DeliveryCommand.Take.class, PRIORITY, each -> each.take().queue());
+        named(TakeAhead.class, PRIORITY, TakeAhead::queue);
         named(OwnBoundsCommand.Cancel.class, DIRECT, each -> each.queue());
         named(KeyChange.Cancel.class, DIRECT, each -> each.queue());
         named(KeyChange.Delay.class, DIRECT, each -> each.queue());

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A consumer. It keeps takes waiting while it has free capacity, and starts a {@link HandlerRun} for each message. The
- * monitor guards its state, and only the methods of {@link QueueConsumer} may be called without it.
+ * A consumer. It keeps takes waiting while it has free capacity, and starts a {@link HandlerRun} for each message. While
+ * its handlers are quick, {@link Prefetch} supplies the messages instead. The monitor guards its state, and only the methods of {@link QueueConsumer} may be called without it.
  */
 final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -56,11 +56,13 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     final Codec<T> codec;
     final ConsumerOptions options;
     final MessageHandler<T> handler;
+    final Pace pace;
     private final RecipeProcess process;
     private final Consumers consumers;
     private final Scope scope;
     private final int concurrency;
     private final HandlerThreads threads;
+    private final Prefetch<T> prefetch;
     private final Set<Take> takes = new LinkedHashSet<>();
     private final Set<HandlerRun<T>> runs = new LinkedHashSet<>();
     private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
@@ -102,6 +104,8 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         this.handler = Objects.requireNonNull(handler, "handler");
         this.threads =
                 new HandlerThreads(process, queue.label(), options.executor().orElse(null));
+        this.pace = new Pace(options.lease().toNanos());
+        this.prefetch = new Prefetch<>(this, consumers, process);
     }
 
     QueueConsumer start() {
@@ -120,25 +124,48 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     // ---- Taking
 
     /** Fills the free capacity with takes, or completes a stop. */
-    private void advance() {
+    void advance() {
         if (process.isClosed() || (stopping && runs.isEmpty() && unconfirmed == 0)) {
             finishStop();
             return;
         }
-        int slots = concurrency - stranded - Math.max(0, abandoned - ABANDONED_MAX);
-        if (slots <= 0 && !stopping) {
+        if (slots() <= 0 && !stopping) {
             pause(new IllegalStateException(
                     abandoned + " of its handlers ignore their interrupts. Restart this process to end them"));
         }
-        while (!stopping
-                && !paused
-                && takes.size() < WAITING_TAKES_MAX
-                && takes.size() + runs.size() < slots
-                && unconfirmed <= concurrency) {
-            Take take = new Take();
-            takes.add(take);
-            process.claims().add(take);
+        boolean progressed = true;
+        while (progressed && !stopping && !paused && !prefetch.isReturning()) {
+            int free = slots() - takes.size() - runs.size();
+            progressed = (free > 0 && prefetch.startNext()) || takeOne(prefetch.size() - free);
         }
+    }
+
+    private int slots() {
+        return concurrency - stranded - Math.max(0, abandoned - ABANDONED_MAX);
+    }
+
+    /**
+     * Sends a take if one is needed. An ordinary take has a slot of its own, so its message never waits behind others.
+     *
+     * @param surplus how far the takes and runs exceed the slots
+     */
+    private boolean takeOne(int surplus) {
+        if (surplus >= 0) {
+            return surplus < prefetch.wanted(concurrency)
+                    && unconfirmed <= concurrency + Prefetch.MESSAGES_MAX
+                    && prefetch.takeOne();
+        } else if (takes.size() >= WAITING_TAKES_MAX || unconfirmed > concurrency) {
+            return false;
+        }
+        Take take = new Take();
+        takes.add(take);
+        process.claims().add(take);
+        return true;
+    }
+
+    void start(HandlerRun<T> run, View.Taken taken) {
+        runs.add(run);
+        run.start(threads, taken.isolated(), taken.limited());
     }
 
     /** Replaces the waiting takes from an earlier mount version, which would count attempts by its rules. */
@@ -160,6 +187,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
             warn(cause);
             process.scheduler().after(RETRY_NANOS, this::resume);
         }
+        prefetch.giveBack();
     }
 
     private void resume() {
@@ -181,6 +209,8 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         private @Nullable HandlerRun<T> run;
         /** The mount version that was active when the take was sent. */
         private int version = Integer.MAX_VALUE;
+        /** The record at which the take was first seen in the state. */
+        private long seenAt = Long.MAX_VALUE;
 
         Take() {
             super(ConsumerLoop.this.process);
@@ -195,6 +225,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         @Override
         protected void refresh() {
             refusal = null;
+            seenAt = Math.min(seenAt, process.views().zxid());
             if (run == null && process.views().claim(claimId()) instanceof View.Taken taken) {
                 if (queue.rejectIfExhausted(taken)) {
                     takes.remove(this);
@@ -202,11 +233,12 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
                     advance();
                     return;
                 }
-                HandlerRun<T> granted = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
-                run = granted;
+                if (taken.token() <= seenAt) {
+                    prefetch.onBacklog();
+                }
+                run = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
                 takes.remove(this);
-                runs.add(granted);
-                granted.start(threads, taken.isolated(), taken.limited());
+                start(run, taken);
                 advance();
             }
         }
@@ -253,10 +285,18 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     /** Returns the waiter for a command that closing waits for. */
     Outbox.Waiter confirmation() {
         unconfirmed++;
+        long sentAt = process.scheduler().now();
         return failure -> {
+            pace.onCommitted(process.scheduler().now() - sentAt);
             unconfirmed--;
             advance();
         };
+    }
+
+    /** Called on the handler's thread; see {@link Pace#onHandled}. */
+    void onHandlerEnded(long inSlot, long onThread) {
+        pace.onHandled(inSlot, onThread);
+        threads.onHandlerEnded(pace.areHandlersBrief());
     }
 
     /** @param outcome null if the handler was never called */
@@ -264,6 +304,9 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         runs.remove(run);
         if (outcome != null) {
             outcomes.merge(outcome, 1L, Long::sum);
+        }
+        if (outcome != Outcome.SUCCEEDED) {
+            prefetch.giveBack(); // The returned message may be the next in the queue's order.
         }
         advance();
     }
@@ -329,6 +372,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
             List<Take> waiting = List.copyOf(takes);
             takes.clear();
             waiting.forEach(take -> process.claims().withdraw(take, confirmation()));
+            prefetch.giveBack();
             allWithdrawn.done(null);
         }
         advance();

@@ -10,9 +10,13 @@ import java.util.Set;
 
 /** The consumers of one process that have not finished stopping. All methods run under the monitor. */
 public final class Consumers implements StateListener {
+    /** Bounds the memory, the claims and the request permits that all consumers together use to take ahead. */
+    private static final int AHEAD_MAX = 256;
+
     private final RecipeProcess process;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
     private int version;
+    private int ahead;
 
     public Consumers(RecipeProcess process) {
         this.process = process;
@@ -26,6 +30,14 @@ public final class Consumers implements StateListener {
     void add(ConsumerLoop<?> consumer) {
         process.requireOpen();
         running.add(consumer);
+    }
+
+    boolean mayTakeAhead() {
+        return ahead < AHEAD_MAX;
+    }
+
+    void countAhead(int change) {
+        ahead += change;
     }
 
     void remove(ConsumerLoop<?> consumer) {

@@ -52,6 +52,14 @@ final class HandlerRun<T> {
     private @Nullable Thread thread;
     private Scheduler.@Nullable Alarm extension;
     private Scheduler.@Nullable Alarm timeout;
+    /** Records the begin of a message that was taken ahead. A quick handler's outcome makes that unnecessary. */
+    private Scheduler.@Nullable Alarm lateBegin;
+
+    private final long createdAt;
+    /** How long the message waited before it got this run; -1 unless it was taken ahead. */
+    private long aheadNanos = -1;
+
+    private long beganAt;
     /** The number of times that an extension was due since the last one was applied. */
     private int extensionsDue;
     /** The handler's own first ack or nack. */
@@ -75,10 +83,15 @@ final class HandlerRun<T> {
         this.session = session;
         this.id = id;
         this.message = message;
+        this.createdAt = process.scheduler().now();
+    }
+
+    void markTakenAhead(long arrivedAt) {
+        aheadNanos = createdAt - arrivedAt;
     }
 
     void start(HandlerThreads threads, boolean isolated, boolean limited) {
-        scheduleExtension();
+        scheduleExtension(Math.max(0, aheadNanos));
 
         if (isolated) {
             watchIsolation();
@@ -151,8 +164,9 @@ final class HandlerRun<T> {
 
     // ---- The lease
 
-    private void scheduleExtension() {
-        extension = process.scheduler().after(options.lease().toNanos() / EXTENSIONS_PER_LEASE, this::extend);
+    private void scheduleExtension(long passedNanos) {
+        extension =
+                process.scheduler().after(options.lease().toNanos() / EXTENSIONS_PER_LEASE - passedNanos, this::extend);
     }
 
     private void extend() {
@@ -161,7 +175,7 @@ final class HandlerRun<T> {
             onDeliveryEnded();
             return;
         }
-        scheduleExtension();
+        scheduleExtension(0);
         if (extensionsDue == 1) {
             sendExtension(failure -> extensionsDue = 0);
         }
@@ -264,6 +278,10 @@ final class HandlerRun<T> {
             return false;
         }
         thread = Thread.currentThread();
+        beganAt = process.scheduler().now();
+        if (aheadNanos >= 0) {
+            lateBegin = process.scheduler().after(consumer.pace.waitNanosMax(), () -> recordBegin(begun -> {}));
+        }
         process.beginManagedTask();
         timeout = options.handlerTimeout()
                 .map(limit -> process.scheduler().after(limit.toNanos(), () -> onTimeout(limit)))
@@ -286,6 +304,8 @@ final class HandlerRun<T> {
 
     private void onHandlerEnded(Decision ofHandler) {
         thread = null;
+        long now = process.scheduler().now();
+        consumer.onHandlerEnded(now - createdAt, now - beganAt);
         if (aborted != null) {
             Interrupts.clear(); // The interrupt was meant for the handler.
         }
@@ -301,6 +321,7 @@ final class HandlerRun<T> {
         finished = true;
         cancel(extension);
         cancel(timeout);
+        cancel(lateBegin);
         // The handler's own command is repeated, because it may have failed.
         Decision result = decision != null ? decision : byDefault;
         process.claims().forget(claim);

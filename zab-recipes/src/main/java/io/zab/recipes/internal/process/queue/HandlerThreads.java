@@ -2,8 +2,6 @@ package io.zab.recipes.internal.process.queue;
 
 import io.zab.recipes.internal.process.RecipeProcess;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +11,7 @@ final class HandlerThreads {
     private final String label;
     private final @Nullable Executor application;
     /** The consumer's concurrency bounds its size. */
-    private @Nullable ExecutorService pool;
+    private @Nullable HandlerPool pool;
 
     HandlerThreads(RecipeProcess process, String label, @Nullable Executor application) {
         this.process = process;
@@ -30,7 +28,7 @@ final class HandlerThreads {
             return;
         }
         if (pool == null) {
-            pool = Executors.newCachedThreadPool(this::newThread);
+            pool = new HandlerPool(this::newThread);
         }
         execute(pool, task, onRejected);
     }
@@ -49,6 +47,14 @@ final class HandlerThreads {
         }
     }
 
+    /** Called on the thread of a handler that has returned, so that this thread can run the next one. */
+    void onHandlerEnded(boolean areHandlersBrief) {
+        if (pool != null) {
+            pool.setTasksBrief(areHandlersBrief);
+            pool.onTaskEnding();
+        }
+    }
+
     private Thread newThread(Runnable body) {
         Thread thread = new Thread(body, "zab-recipes-" + process.settings().self() + "-" + label);
         thread.setDaemon(true);
@@ -58,7 +64,7 @@ final class HandlerThreads {
     /** Lets each thread end as soon as it is idle. A later task gets a new thread. */
     void release() {
         if (pool != null) {
-            pool.shutdown();
+            pool.release();
             pool = null;
         }
     }

@@ -10,6 +10,7 @@ import io.zab.recipes.internal.format.command.DeliveryCommand;
 import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.process.Outbox;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.queue.QueueOptions;
@@ -74,6 +75,15 @@ public final class QueueRequests {
         var take = new QueueCommand.Take(claim, name, named, leaseNanos, waits);
         // On a client, countsCrashes also fetches the inherited bounds, which rejectIfExhausted will need.
         return Records.encode(QueueRecords.take(version, take, byConsumer, countsCrashes()));
+    }
+
+    /** If crashes count as attempts, each delivery waits for its own record anyway. */
+    boolean mayTakeAhead() {
+        return process.isActive(Feature.TAKING_AHEAD) && !countsCrashes();
+    }
+
+    byte[] takeAhead(ClaimId claim, long leaseNanos) {
+        return Records.encode(new TakeAhead(claim, name, offered(), leaseNanos));
     }
 
     /** Records that a delivery begins, and reports whether the application may see it. */

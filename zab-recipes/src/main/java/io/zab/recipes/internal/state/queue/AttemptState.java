@@ -38,7 +38,9 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     record Isolation(boolean draining, long confirmedToken) {}
 
     private final QueueState queues;
+    /** 0 for a message whose only crash was not counted; see {@link AheadTakes}. */
     private final Table<Long, Long> crashes = new Table<>(Codec.longs(), Codec.longs(), (id, count) -> 0);
+
     private final Table<Long, Isolation> isolations =
             new Table<>(Codec.longs(), Codec.records(Isolation.class), (id, isolation) -> 0);
     private final Table<Long, String> causes = new Table<Long, String>(
@@ -77,7 +79,10 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
             return queues.nack(fail.nack(), FailureText.of(fail.cause()));
         }
         AttemptCommand.Lose lose = (AttemptCommand.Lose) command;
-        return queues.ifLeased(lose.id(), lose.token(), null, message -> queues.crashAttempt(lose.id()));
+        return queues.ifLeased(lose.id(), lose.token(), null, message -> {
+            queues.ahead.remove(message.taker()); // A handler has seen the message.
+            queues.crashAttempt(lose.id());
+        });
     }
 
     // ---- Queries
@@ -89,6 +94,10 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     int crashes(long id) {
         Long count = crashes.get(id);
         return count == null ? 0 : count.intValue();
+    }
+
+    boolean wasHeldInCrash(long id) {
+        return crashes.get(id) != null;
     }
 
     MessageTables view() {
@@ -155,6 +164,11 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     void onTakeEnded(ClaimId take) {
         consumerTakes.remove(take);
         queues.limits.onTakeEnded(take);
+        queues.ahead.remove(take);
+    }
+
+    void onCrashedAhead(long id) {
+        crashes.put(id, 0L);
     }
 
     /** @param lastAttempt whether one more crash, even of a neighbour, would make the message a dead letter */

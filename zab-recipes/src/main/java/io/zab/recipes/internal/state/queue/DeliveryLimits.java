@@ -39,8 +39,11 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
         QueueCommand.Extend lease = ((DeliveryCommand.Begin) command).lease();
         Object result = queues.apply(lease);
         Message message = queues.messages().get(lease.id());
-        if (result.equals(true) && message != null && covers(message)) {
-            takes.put(message.taker(), new Row(true));
+        if (result.equals(true) && message != null) {
+            queues.ahead.remove(message.taker());
+            if (covers(message)) {
+                takes.put(message.taker(), new Row(true));
+            }
         }
         return result;
     }
@@ -48,13 +51,18 @@ public final class DeliveryLimits extends RecipeState<DeliveryCommand> {
     /** Decides for a client what {@code QueueRequests} decides on a node, which knows the queue's bounds. */
     private Object takeInheriting(QueueCommand.Take take, boolean byConsumer) {
         QueueCommand.Bounds bounds = queues.inheritedBounds(take.queue());
-        boolean limited = bounds.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
+        boolean limited = appliesTo(bounds);
         long leaseNanos =
                 limited && !byConsumer ? Math.max(take.leaseNanos(), DeliveryCommand.BEGIN_NANOS) : take.leaseNanos();
         return take(
                 new QueueCommand.Take(take.claim(), take.queue(), bounds, leaseNanos, take.queues()),
                 byConsumer,
                 limited);
+    }
+
+    /** Returns whether crashes count as attempts for a take that inherits these bounds. */
+    static boolean appliesTo(QueueCommand.Bounds inherited) {
+        return inherited.maxAttempts() != QueueCommand.Bounds.DEFAULTS.maxAttempts();
     }
 
     private Object take(QueueCommand.Take take, boolean byConsumer, boolean limited) {

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.state.queue;
 
+import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.state.WaitList;
 import io.zab.recipes.queue.QueueStats;
@@ -20,10 +21,14 @@ final class QueueIndex {
     /** The number of leased messages, by the id of the session that has them. */
     final Map<Long, Integer> leases = new HashMap<>();
 
+    /** The part of the leases that is reported as ready; see {@link AheadTakes}. */
+    private final Map<Long, Integer> aheadBySession = new HashMap<>();
+
     final TreeSet<Long> dead = new TreeSet<>();
     private final TreeSet<Position> ready = new TreeSet<>(Position.ORDER);
     private int delayed;
     private int leased;
+    private int ahead;
     private long bytes;
 
     void add(long id, Message message) {
@@ -51,6 +56,19 @@ final class QueueIndex {
         leases.merge(message.taker().session(), change, (a, b) -> a + b == 0 ? null : a + b);
     }
 
+    void countAhead(ClaimId take, int change) {
+        ahead += change;
+        aheadBySession.merge(take.session(), change, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
+    /** Returns the leases without those that were taken ahead. */
+    Map<Long, Integer> reportedLeases() {
+        Map<Long, Integer> reported = new HashMap<>(leases);
+        aheadBySession.forEach(
+                (session, count) -> reported.merge(session, -count, (a, b) -> a + b == 0 ? null : a + b));
+        return reported;
+    }
+
     boolean hasReady() {
         return !ready.isEmpty();
     }
@@ -68,6 +86,6 @@ final class QueueIndex {
     }
 
     QueueStats stats() {
-        return new QueueStats(delayed, ready.size(), leased, dead.size(), bytes);
+        return new QueueStats(delayed, ready.size() + ahead, leased - ahead, dead.size(), bytes);
     }
 }

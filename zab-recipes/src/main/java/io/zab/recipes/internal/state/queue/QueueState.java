@@ -57,6 +57,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     public final DeliveryLimits limits;
     public final MessageHistory history;
     public final MessageTraces traces;
+    final AheadTakes ahead;
     final MessageNotes notes;
     final Listener listener;
     private final KeysAndAttemptLimits extension;
@@ -86,6 +87,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         attempts = new AttemptState(state, this);
         timedOffers = new TimedOffers(state, this);
         limits = new DeliveryLimits(state, this);
+        ahead = state.add(new AheadTakes(state, this));
         history = new MessageHistory(state, this);
         notes = new MessageNotes(state);
         this.listener = listener;
@@ -150,7 +152,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     /** Returns the number of leased messages of an existing queue, by session. */
     public Map<Long, Integer> leases(String queue) {
-        return Map.copyOf(indexes.getOrDefault(queue, new QueueIndex()).leases);
+        return indexOf(queue).reportedLeases();
     }
 
     Map<Long, Message> deadLetters(String queue, long afterId, int max) {
@@ -412,8 +414,11 @@ public final class QueueState extends RecipeState<QueueCommand> {
             return;
         }
         Message message = messages.require(id);
-        if (limits.isUnseen(message)) {
-            requeue(id, message.attempts() - 1, 0);
+        if (ahead.covers(message)) {
+            attempts.onCrashedAhead(id);
+        }
+        if (limits.isUnseen(message) || ahead.covers(message)) {
+            undoLease(id);
             return;
         }
         boolean limited = limits.covers(message);
@@ -430,6 +435,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
                     limited ? AttemptCommand.CRASHED : AttemptCommand.CRASHED + " " + attempts.crashes(id) + " times");
         } else {
             notes.onFailed(id, false, 0, AttemptCommand.CRASHED);
+        }
+    }
+
+    /** Ends a lease without using up an attempt. */
+    private void undoLease(long id) {
+        Message message = messages.require(id);
+        if (ahead.isPurged(message)) {
+            replace(id, null);
+        } else {
+            requeue(id, message.attempts() - 1, 0);
         }
     }
 
@@ -498,7 +513,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
             crashAttempt(taker.message());
         } else {
             // A process withdraws only a take whose message its consumer never saw.
-            requeue(taker.message(), messages.require(taker.message()).attempts() - 1, 0);
+            undoLease(taker.message());
         }
     }
 
@@ -579,9 +594,16 @@ public final class QueueState extends RecipeState<QueueCommand> {
                 Category.MESSAGES,
                 () -> {
                     var traced = traces.charges();
+                    var isAhead = ahead.covered();
                     return messages.items((id, message, bytes) -> new Inventory.Item(
-                            message.queue(), id, bytes + traced.applyAsLong(id), message.status() != Status.LEASED));
+                            message.queue(),
+                            id,
+                            bytes + traced.applyAsLong(id),
+                            message.status() != Status.LEASED || isAhead.test(message)));
                 },
-                (queue, id) -> cancel(queue, id) || ifDead(queue, id, () -> replace(id, null)));
+                (queue, id) -> {
+                    ahead.onPurged(queue, id);
+                    return cancel(queue, id) || ifDead(queue, id, () -> replace(id, null));
+                });
     }
 }

@@ -1,0 +1,97 @@
+package io.zab.recipes.internal.state.queue;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.command.AttemptCommand;
+import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import io.zab.recipes.internal.format.command.TakeAhead;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The leases that consumers took ahead of their handlers, until they begin. A part of mount version 5.
+ *
+ * <p>Such a message is reported as ready, and a crash costs it nothing. A handler may have seen it all the same, because
+ * the consumer does not wait for a record before the call. So a message that was held during a crash is never taken
+ * ahead again, and at most one of its crashes goes uncounted.
+ */
+public final class AheadTakes extends RecipeState<TakeAhead> {
+    /** @param purged whether the message is deleted if it returns before it has begun */
+    private record Row(String queue, boolean purged) {}
+
+    private final QueueState queues;
+    private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
+
+    AheadTakes(ReplicatedState state, QueueState queues) {
+        super(state, TakeAhead.class);
+        this.queues = queues;
+    }
+
+    /** A message is ready only while no waiting take may have it, so this take gets the one that is checked here. */
+    @Override
+    protected Object apply(TakeAhead take) {
+        boolean inherits = queues.inherits(take.bounds());
+        Bounds bounds = inherits ? queues.inheritedBounds(take.queue()) : take.bounds();
+        QueueIndex index = queues.indexOf(take.queue());
+        if ((inherits && DeliveryLimits.appliesTo(bounds)) || !index.hasReady() || !isEligible(index.nextReady())) {
+            return false;
+        }
+        Object result = queues.attempts.apply(new AttemptCommand.ConsumerTake(take.asTake(bounds)));
+        if (result.equals(true)) {
+            takes.put(take.claim(), new Row(take.queue(), false));
+            index.countAhead(take.claim(), 1);
+        }
+        return result;
+    }
+
+    private boolean isEligible(long id) {
+        Message message = queues.messages().get(id);
+        return message != null
+                && message.value().length <= TakeAhead.VALUE_BYTES_MAX
+                && !queues.attempts.wasHeldInCrash(id);
+    }
+
+    boolean covers(Message leased) {
+        return takes.get(leased.taker()) != null;
+    }
+
+    /** Like {@link #covers}, for use without the monitor. */
+    Predicate<Message> covered() {
+        var rows = takes.rows();
+        return message -> rows.get(message.taker()) != null;
+    }
+
+    /** The delivery has begun, or its lease has ended. */
+    void remove(ClaimId take) {
+        Row row = takes.remove(take);
+        if (row != null) {
+            queues.indexOf(row.queue()).countAhead(take, -1);
+        }
+    }
+
+    /** A purge cannot delete the message yet, because a handler may be running on it. */
+    void onPurged(String queue, long id) {
+        Message message = queues.messages().get(id);
+        if (message != null && message.queue().equals(queue) && covers(message)) {
+            takes.put(message.taker(), new Row(queue, true));
+        }
+    }
+
+    boolean isPurged(Message leased) {
+        return covers(leased) && takes.require(leased.taker()).purged();
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return List.of(takes);
+    }
+
+    @Override
+    protected void reindex() {
+        takes.rows().forEach(row -> queues.indexOf(row.value().queue()).countAhead(row.key(), 1));
+    }
+}

@@ -1,0 +1,367 @@
+package io.zab.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.TakeAhead;
+import io.zab.recipes.internal.node.console.Purge;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One consumer on node 2 works through numbered messages. A commit takes 2 ms, and a handler no time by default. */
+@Timeout(120)
+class TakingAheadTest {
+    private static final Duration COMMIT = Duration.ofMillis(2);
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration SESSION_END = Duration.ofSeconds(5);
+    private static final int MESSAGES = 500;
+    /** By this message, the consumer takes as far ahead as it can. */
+    private static final int WARM = 300;
+
+    private final Deque<Runnable> handlers = new ArrayDeque<>();
+    private final List<Integer> seen = new ArrayList<>();
+    private final List<Integer> attempts = new ArrayList<>();
+    private final Map<Integer, MessageHandler<String>> special = new HashMap<>();
+    private ScriptedCluster cluster = new ScriptedCluster();
+    private ConsumerOptions options = ConsumerOptions.defaults().executor(handlers::add);
+    private QueueOptions bounds = QueueOptions.defaults();
+    private Duration handlerTime = Duration.ZERO;
+    private String padding = "";
+    private int offered;
+    private QueueConsumer consumer;
+
+    private WorkQueue<String> queue(int node) {
+        return cluster.zab(node).queue("jobs", Codec.strings(), bounds);
+    }
+
+    private void offer(int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.await(queue(1).offer(offered++ + padding));
+        }
+    }
+
+    private void consume() {
+        consumer = queue(2).consume(1, options, delivery -> {
+            int number = Integer.parseInt(delivery.value().strip());
+            seen.add(number);
+            attempts.add(delivery.attempt());
+            cluster.jump(handlerTime);
+            special.getOrDefault(number, any -> {}).handle(delivery);
+        });
+    }
+
+    private void commit() {
+        cluster.jump(COMMIT);
+        cluster.run();
+    }
+
+    /** Runs the next handler, or else lets node 2 learn of its commits. Returns whether it committed. */
+    private boolean step() {
+        // The callbacks pass the next handler to the executor.
+        cluster.node(2).stalled = true;
+        cluster.run();
+        cluster.node(2).stalled = false;
+        if (handlers.isEmpty()) {
+            commit();
+            return true;
+        }
+        handlers.remove().run();
+        return false;
+    }
+
+    /** Returns the commits that it took until the handler was called this often. */
+    private int handle(int calls) {
+        int commits = 0;
+        while (seen.size() < calls) {
+            commits += step() ? 1 : 0;
+            assertThat(commits).as("commits after %s", seen).isLessThan(5_000);
+        }
+        return commits;
+    }
+
+    private int drain(int count) {
+        offer(count);
+        consume();
+        return handle(count);
+    }
+
+    /** Leaves the consumer with a full window, and its next handler about to begin. */
+    private void warmUp() {
+        offer(MESSAGES);
+        consume();
+        handle(WARM);
+        commit();
+        assertThat(leasedInState()).isGreaterThan(30);
+    }
+
+    private long leasedInState() {
+        long leased = 0;
+        for (var row : cluster.node(1).recipes.parts().queues().messages()) {
+            leased += row.value().taker().isNone() ? 0 : 1;
+        }
+        return leased;
+    }
+
+    private long takesAhead() {
+        // A client's records are wrapped, so this counts only those of nodes.
+        return cluster.records().stream()
+                .filter(record -> Records.decode(record) instanceof TakeAhead)
+                .count();
+    }
+
+    private QueueStats stats() {
+        return cluster.await(queue(1).stats());
+    }
+
+    private Delivery<String> takeElsewhere() {
+        return cluster.await(queue(3).take(HOUR, Duration.ZERO)).orElseThrow();
+    }
+
+    private void kill() {
+        handlers.clear();
+        cluster.restart(2);
+        cluster.advance(SESSION_END);
+    }
+
+    private static List<Integer> range(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    @Test
+    void quickHandlerSharesItsCommitsAndSeesEachMessageOnceInOrder() {
+        assertThat(drain(MESSAGES)).isLessThan(MESSAGES / 8);
+        commit();
+
+        assertThat(seen).isEqualTo(range(0, MESSAGES));
+        assertThat(attempts).containsOnly(1);
+        assertThat(stats()).isEqualTo(new QueueStats(0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void slowHandlerTakesNothingAhead() {
+        handlerTime = COMMIT.multipliedBy(4);
+
+        assertThat(drain(60)).isEqualTo(60);
+        assertThat(takesAhead()).isZero();
+    }
+
+    @Test
+    void largeMessagesAreNotTakenAhead() {
+        padding = " ".repeat(TakeAhead.VALUE_BYTES_MAX);
+
+        assertThat(drain(60)).isGreaterThanOrEqualTo(60);
+    }
+
+    @Test
+    void messagesThatAClientFetchesSeparatelyKeepTheirOrder() {
+        for (int i = 0; i < 100; i++) {
+            padding = " ".repeat(i % 2 * 8_000);
+            offer(1);
+        }
+        consume();
+
+        assertThat(handle(100)).isLessThan(50);
+        assertThat(seen).isEqualTo(range(0, 100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothingIsTakenAheadIfCrashesCountAsAttempts(boolean inherited) {
+        bounds = QueueOptions.defaults().maxAttempts(3);
+        offer(60);
+        bounds = inherited ? QueueOptions.inherited() : bounds;
+        consume();
+
+        assertThat(handle(60)).isGreaterThanOrEqualTo(60);
+        assertThat(takesAhead()).isZero();
+    }
+
+    @Test
+    void takingAheadBeginsWithTheUpgrade() {
+        cluster = ScriptedCluster.atVersion(4);
+        offer(MESSAGES);
+        consume();
+        assertThat(handle(60)).isEqualTo(60);
+        assertThat(takesAhead()).isZero();
+
+        cluster.completeUpgrade();
+
+        assertThat(handle(MESSAGES)).isLessThan(MESSAGES / 8);
+        assertThat(seen).isEqualTo(range(0, MESSAGES));
+    }
+
+    @Test
+    void consumerThatKeepsUpSendsNoExtraRecords() {
+        consume();
+        for (int i = 1; i <= 60; i++) {
+            commit();
+            offer(1);
+            handle(i);
+        }
+
+        assertThat(takesAhead()).isZero();
+    }
+
+    @Test
+    void waitingMessagesAreReportedAsReadyAlsoAfterASnapshot() throws IOException {
+        cluster.node(3).stalled = true;
+        warmUp();
+        cluster.node(3).catchUpBySnapshot();
+
+        assertThat(consumer.stats().active()).isEqualTo(1);
+        for (int node : List.of(1, 3)) {
+            var queues = cluster.node(node).recipes.parts().queues();
+            assertThat(queues.stats("jobs").ready()).isEqualTo(MESSAGES - WARM);
+            assertThat(queues.stats("jobs").leased()).isZero();
+            assertThat(queues.leases("jobs")).isEmpty();
+        }
+    }
+
+    @Test
+    void handlerThatBlocksKeepsOnlyItsOwnMessage() {
+        options = options.lease(Duration.ofMillis(100));
+        warmUp();
+        List<Object> observed = new ArrayList<>();
+        special.put(WARM, delivery -> {
+            cluster.advance(Duration.ofMillis(10));
+            Delivery<String> next = takeElsewhere();
+            observed.addAll(List.of(leasedInState(), stats().leased(), next.value(), next.attempt()));
+            cluster.advance(Duration.ofSeconds(1));
+            observed.add(delivery.isValid());
+        });
+
+        handle(MESSAGES - 1);
+
+        assertThat(observed).containsExactly(2L, 2, "" + (WARM + 1), 1, true);
+        assertThat(attempts).containsOnly(1);
+    }
+
+    @Test
+    void messageThatWaitedTooLongIsGivenBackEvenIfTheTimerIsLate() {
+        warmUp();
+        cluster.await(queue(1).offer("-1", 1, Duration.ZERO));
+        handlerTime = Duration.ofMillis(6);
+
+        handle(WARM + 3);
+
+        assertThat(seen.subList(WARM, WARM + 3)).containsExactly(WARM, WARM + 1, -1);
+    }
+
+    @Test
+    void higherPriorityOvertakesTheWaitingMessages() {
+        warmUp();
+        int next = WARM + 20;
+        handle(next);
+        cluster.run();
+        cluster.await(queue(1).offer("-1", 1, Duration.ZERO));
+        handle(next + 1);
+        commit();
+
+        handle(next + 3);
+
+        assertThat(seen.subList(next, next + 3)).containsExactly(next, next + 1, -1);
+    }
+
+    @Test
+    void messageThatIsReturnedWithoutADelayIsStillTheNext() {
+        warmUp();
+        special.put(WARM, delivery -> {
+            special.clear();
+            var unused = delivery.nack(Duration.ZERO);
+        });
+
+        handle(WARM + 3);
+
+        assertThat(seen.subList(WARM, WARM + 3)).containsExactly(WARM, WARM, WARM + 1);
+        assertThat(attempts.subList(WARM, WARM + 3)).containsExactly(1, 2, 1);
+    }
+
+    @Test
+    void stopGivesTheWaitingMessagesBackAndCallsNoHandlerForThem() {
+        warmUp();
+
+        var stopped = consumer.stop();
+        handle(WARM + 1);
+
+        assertThat(cluster.advanceUntil(stopped)).isZero();
+        assertThat(handlers).isEmpty();
+        assertThat(leasedInState()).isZero();
+        assertThat(takeElsewhere().attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void purgeAlsoDeletesTheMessagesThatAreGivenBackLater() {
+        warmUp();
+
+        cluster.await(Purge.of("messages", "jobs", "").run(cluster.node(1).recipes, Long.MAX_VALUE));
+        var stopped = consumer.stop();
+        handle(WARM + 1);
+        cluster.await(stopped);
+
+        assertThat(stats()).isEqualTo(new QueueStats(0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void killCostsTheWaitingMessagesNoAttempt() {
+        warmUp();
+
+        kill();
+        consume();
+        handle(MESSAGES);
+
+        assertThat(seen).isEqualTo(range(0, MESSAGES));
+        assertThat(attempts).containsOnly(1);
+    }
+
+    @Test
+    void killCountsForAHandlerThatHasRunForAWhile() {
+        warmUp();
+        special.put(WARM, delivery -> {
+            cluster.advance(Duration.ofMillis(10));
+            cluster.node(2).connected = false;
+        });
+        handle(WARM + 1);
+
+        kill();
+
+        assertThat(List.of(takeElsewhere(), takeElsewhere()))
+                .extracting(Delivery::attempt)
+                .containsExactly(2, 1);
+    }
+
+    @Test
+    void messageThatKillsItsProcessBecomesTheOnlyDeadLetterAfterOneExtraCrash() {
+        int poison = WARM + 25;
+        bounds = bounds.maxAttempts(3).countCrashes(false);
+        warmUp();
+        special.put(poison, delivery -> cluster.node(2).connected = false);
+
+        for (int steps = 0; steps < 5_000 && !seen.contains(MESSAGES - 1); steps++) {
+            step();
+            if (!cluster.node(2).connected) {
+                kill();
+                consume();
+            }
+        }
+
+        assertThat(seen).containsAll(range(0, MESSAGES));
+        assertThat(Collections.frequency(seen, poison)).isEqualTo(4);
+        assertThat(cluster.await(queue(1).deadLetters(0, 100)))
+                .extracting(DeadLetter::value)
+                .containsExactly("" + poison);
+    }
+}
