@@ -4,6 +4,7 @@ import io.zab.embedded.internal.PropertyException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -20,13 +21,16 @@ import org.springframework.boot.ssl.SslBundles;
 final class BundleContext implements Supplier<SSLContext> {
     private final String property;
     private final String name;
+    private final boolean needsKeys;
     private final boolean checksCertificates;
     private SslBundle bundle;
     private @Nullable SSLContext context;
 
-    private BundleContext(String property, String name, SslBundle bundle, boolean checksCertificates) {
+    private BundleContext(
+            String property, String name, SslBundle bundle, boolean needsKeys, boolean checksCertificates) {
         this.property = property;
         this.name = name;
+        this.needsKeys = needsKeys;
         this.checksCertificates = checksCertificates;
         this.bundle = bundle;
     }
@@ -36,14 +40,25 @@ final class BundleContext implements Supplier<SSLContext> {
         return of("zab.tls.bundle", name, bundles, true);
     }
 
+    /** Returns the context of a client. It needs no keystore, because a token authenticates it. */
+    static BundleContext ofClient(String name, @Nullable SslBundles bundles) {
+        return of("zab.tls.bundle", name, bundles, false, true);
+    }
+
     /** Returns the context of the bundle that {@code property} names. It needs a truststore if it checks certificates. */
     static BundleContext of(String property, String name, @Nullable SslBundles bundles, boolean checksCertificates) {
+        return of(property, name, bundles, true, checksCertificates);
+    }
+
+    private static BundleContext of(
+            String property, String name, @Nullable SslBundles bundles, boolean needsKeys, boolean checksCertificates) {
         List<String> defined = bundles == null ? List.of() : bundles.getBundleNames();
         if (bundles == null || !defined.contains(name)) {
             throw new PropertyException(property + " is \"" + name + "\", but the SSL bundles are " + defined
                     + ". Define it under spring.ssl.bundle");
         }
-        BundleContext source = new BundleContext(property, name, bundles.getBundle(name), checksCertificates);
+        BundleContext source =
+                new BundleContext(property, name, bundles.getBundle(name), needsKeys, checksCertificates);
         bundles.addBundleUpdateHandler(name, source::update);
         SSLContext unused = source.get(); // Fails the start before the data directory is opened.
         return source;
@@ -65,16 +80,28 @@ final class BundleContext implements Supplier<SSLContext> {
     private SSLContext create() {
         try {
             KeyStore keys = bundle.getStores().getKeyStore();
-            if (keys == null) {
+            if (needsKeys && keys == null) {
                 throw new IllegalStateException("it has no keystore. Add this node's certificate and private key");
             }
             // Spring Boot would fall back to the JVM's trust store, and so admit certificates of any public CA.
             if (checksCertificates && bundle.getStores().getTrustStore() == null) {
                 throw new IllegalStateException("it has no truststore. Add the certificate of the CA to trust");
             }
+            // Java ignores the certificates that OpenSSL has put into a PKCS#12 file without a key.
+            if (!needsKeys
+                    && Objects.requireNonNull(bundle.getStores().getTrustStore())
+                                    .size()
+                            == 0) {
+                throw new IllegalStateException(
+                        "its truststore has no certificate that Java trusts. Check its password,"
+                                + " or add the CA's certificate with keytool -importcert");
+            }
             // The bundle's protocol is for its other users, and may rule out TLS 1.3.
             SSLContext created = SSLContext.getInstance("TLSv1.3");
-            created.init(keyManagers(keys), bundle.getManagers().getTrustManagers(), null);
+            created.init(
+                    keys == null ? null : keyManagers(keys),
+                    bundle.getManagers().getTrustManagers(),
+                    null);
             return created;
         } catch (GeneralSecurityException | RuntimeException e) {
             throw new PropertyException(property + " \"" + name + "\" cannot be used: " + e.getMessage(), e);

@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import io.zab.embedded.internal.Backend;
 import io.zab.embedded.internal.ManagedNode;
 import io.zab.embedded.internal.PropertyException;
@@ -10,10 +11,12 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.spring.internal.send.QueueBounds;
 import io.zab.spring.internal.send.SendBuffer;
+import io.zab.spring.internal.trace.SendObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
@@ -29,8 +32,13 @@ final class TemplateConfiguration {
     static final String BUFFER = "io.zab.spring.internal.sendBuffer";
 
     @Bean
-    ZabTemplate zabQueueTemplate(Coordination coordination, JsonCodecs codecs, SendBuffer buffer, QueueBounds bounds) {
-        return new ZabTemplate(coordination, codecs, buffer, bounds);
+    ZabTemplate zabQueueTemplate(
+            Coordination coordination,
+            JsonCodecs codecs,
+            SendBuffer buffer,
+            QueueBounds bounds,
+            ObjectProvider<ObservationRegistry> registries) {
+        return new ZabTemplate(coordination, codecs, buffer, bounds, new SendObserver(registries));
     }
 
     @Bean(BUFFER)

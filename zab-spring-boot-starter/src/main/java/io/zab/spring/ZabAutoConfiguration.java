@@ -131,7 +131,10 @@ public final class ZabAutoConfiguration {
     @Lazy(false)
     @Conditional(Mode.Client.class)
     ManagedClient zabManagedClient(
-            ZabProperties properties, ConfigurableEnvironment environment, ListableBeanFactory beans) {
+            ZabProperties properties,
+            ConfigurableEnvironment environment,
+            ListableBeanFactory beans,
+            ObjectProvider<SslBundles> bundles) {
         warnAboutIgnored(environment);
         Values values = NodeOptions.values(properties, environment);
         for (Class<?> type : List.of(Mount.class, StateMachine.class, Transport.class)) {
@@ -140,7 +143,10 @@ public final class ZabAutoConfiguration {
                         + " starts a client. Remove the bean, or run an observer");
             }
         }
-        return TestHint.onFailure(environment, () -> new ClientProperties(values).start());
+        return TestHint.onFailure(
+                environment,
+                () -> new ClientProperties(values, name -> BundleContext.ofClient(name, bundles.getIfAvailable()))
+                        .start());
     }
 
     private static void warnAboutIgnored(ConfigurableEnvironment environment) {

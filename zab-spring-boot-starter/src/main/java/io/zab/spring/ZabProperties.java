@@ -107,7 +107,8 @@ record ZabProperties(
      *
      * @param enabled Whether links are encrypted and authenticated. If true, set zab.tls.bundle, zab.tls.shared-key
      *     or zab.tls.cert.
-     * @param bundle Name of the SSL bundle with this node's certificate and the trusted certificates.
+     * @param bundle Name of the SSL bundle with this node's certificate and the trusted certificates. A client
+     *     needs only the trusted certificates.
      * @param sharedKey Path of the key file that all nodes share.
      * @param cert Path of this node's certificate chain (PEM). Set it together with zab.tls.key and zab.tls.ca.
      * @param key Path of the certificate's private key.

@@ -61,12 +61,7 @@ class ClientModeTest {
     }
 
     private static ApplicationContextRunner clientOf(TestServer server) {
-        return Contexts.unconfigured()
-                .withPropertyValues(server.clientProperties("billing").entrySet().stream()
-                        .map(Object::toString)
-                        .toArray(String[]::new))
-                .withPropertyValues(
-                        "zab.propose-timeout=1m", "zab.recipes.lease=1m", "spring.application.name=billing");
+        return Contexts.client(server, "billing").withPropertyValues("spring.application.name=billing");
     }
 
     @Test

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
@@ -25,8 +24,6 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.spring.internal.send.SendBuffer;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,14 +94,7 @@ class CommittedMessagesTest {
 
     @Test
     void timedSendRollsBackAtOnceWhileItsVersionIsHeld() throws Exception {
-        Path backup = directory.resolve("cluster.backup");
-        try (var archive = FileSystems.newFileSystem(Path.of("../compatibility/recipes/0.2.0/backup.zip"))) {
-            Files.copy(archive.getPath("cluster.backup"), backup);
-        }
-        Backups.restore(backup, directory.resolve("node-1"), "fixture", 1, Backups.verify(backup), 1L << 27);
-        var application = Contexts.singleNode(directory)
-                .withPropertyValues("zab.cluster=fixture", "zab.hold-upgrades=true", "zab.propose-timeout=10m")
-                .withBean(ObjectMapper.class, () -> new ObjectMapper());
+        var application = Contexts.heldAt("0.2.0", directory).withBean(ObjectMapper.class, () -> new ObjectMapper());
         OfferOptions timed = OfferOptions.defaults().deliverAt(Instant.EPOCH);
 
         run(

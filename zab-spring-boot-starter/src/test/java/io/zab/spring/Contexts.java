@@ -1,6 +1,11 @@
 package io.zab.spring;
 
+import io.zab.Backups;
+import io.zab.embedded.TestServer;
 import io.zab.testkit.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -54,6 +59,25 @@ public final class Contexts {
                 .withPropertyValues(
                         "zab.observer=true", "zab.peers=" + peers, "zab.data-dir=" + dataDir, "zab.tls.enabled=false")
                 .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
+    }
+
+    static ApplicationContextRunner client(TestServer server, String namespace, String... others) {
+        return unconfigured()
+                .withPropertyValues(server.clientProperties(namespace, others).entrySet().stream()
+                        .map(Object::toString)
+                        .toArray(String[]::new))
+                .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
+    }
+
+    /** A node with the data of a release, whose upgrade is held. */
+    static ApplicationContextRunner heldAt(String release, Path directory) throws IOException {
+        Path backup = directory.resolve("cluster.backup");
+        try (var archive = FileSystems.newFileSystem(Path.of("../compatibility/recipes", release, "backup.zip"))) {
+            Files.copy(archive.getPath("cluster.backup"), backup);
+        }
+        Backups.restore(backup, directory.resolve("node-1"), "fixture", 1, Backups.verify(backup), 1L << 27);
+        return singleNode(directory)
+                .withPropertyValues("zab.cluster=fixture", "zab.hold-upgrades=true", "zab.propose-timeout=10m");
     }
 
     public static String peers(int count) {

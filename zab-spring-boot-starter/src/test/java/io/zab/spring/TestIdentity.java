@@ -33,7 +33,7 @@ public record TestIdentity(String key, String certificate) {
                         "-dname",
                         "CN=node " + id + " for " + days + " days",
                         "-ext",
-                        "san=uri:zab://billing/" + id,
+                        "san=ip:127.0.0.1,uri:zab://billing/" + id,
                         "-startdate",
                         "-1H",
                         "-validity",

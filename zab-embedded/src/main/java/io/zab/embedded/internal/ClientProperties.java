@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +38,7 @@ public final class ClientProperties {
             Key.TOKEN_FILE,
             Key.TLS_ENABLED,
             Key.TLS_CA,
+            Key.TLS_BUNDLE,
             Key.CLUSTER,
             Key.STARTUP_TIMEOUT,
             Key.SHUTDOWN_HOOK,
@@ -66,6 +68,11 @@ public final class ClientProperties {
 
     /** @throws PropertyException with every key that is missing or invalid */
     public ClientProperties(Values values) {
+        this(values, null);
+    }
+
+    /** @param bundles gives the source of an SSL bundle's context; null outside Spring Boot */
+    public ClientProperties(Values values, @Nullable Function<String, Supplier<SSLContext>> bundles) {
         this.values = values;
         this.startupTimeout = NodeSettings.readStart(values);
         refuseNodeKeys();
@@ -82,7 +89,7 @@ public final class ClientProperties {
         this.options = new ManagedClient.Options(
                 servers(),
                 token(),
-                trust(),
+                trust(bundles),
                 values.text(Key.CLUSTER).orElse("default"),
                 recipes,
                 proposeTimeout,
@@ -153,14 +160,23 @@ public final class ClientProperties {
         });
     }
 
-    private @Nullable Supplier<SSLContext> trust() {
+    private @Nullable Supplier<SSLContext> trust(@Nullable Function<String, Supplier<SSLContext>> bundles) {
         if (!values.flag(Key.TLS_ENABLED, true)) {
             return null;
         }
+        if (bundles != null && values.has(Key.TLS_BUNDLE)) {
+            if (values.has(Key.TLS_CA)) {
+                // An application may fill its bundle from its own variable ZAB_TLS_CA.
+                LoggerFactory.getLogger(Zab.class).warn("Ignoring {}: the client has a bundle", Key.TLS_CA);
+            }
+            return rereading(bundles.apply(values.text(Key.TLS_BUNDLE).orElseThrow()));
+        }
         Path file = values.path(Key.TLS_CA).orElse(null);
+        String keyStoreAdvice =
+                bundles == null ? "" : "Make it the truststore of an SSL bundle, and set " + Key.TLS_BUNDLE;
         return rereading(() -> {
             try {
-                return file == null ? SSLContext.getDefault() : HttpsFiles.trusting(file);
+                return file == null ? SSLContext.getDefault() : HttpsFiles.trusting(file, keyStoreAdvice);
             } catch (KeyException | NoSuchAlgorithmException e) {
                 throw new PropertyException(Key.TLS_CA + " cannot be used: " + e.getMessage(), e);
             }

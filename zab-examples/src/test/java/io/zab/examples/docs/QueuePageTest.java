@@ -67,13 +67,18 @@ class QueuePageTest {
         long reminder = mails.offer("reminder", 0, Duration.ofHours(24)).get();
         boolean cancelled = mails.cancel(reminder).get();
 
+        OfferOptions keyed = OfferOptions.defaults().key("trial-ada");
+        mails.offer("your trial ends", keyed.delay(Duration.ofDays(7))).get();
+        boolean moved = mails.rescheduleByKey("trial-ada", Duration.ofDays(14)).get();
+        boolean removed = mails.cancelByKey("trial-ada").get();
+
         ConsumerOptions patient = ConsumerOptions.defaults().backoff(Duration.ofSeconds(10), Duration.ofHours(1));
         QueueConsumer consumer = mails.consume(4, patient, mail -> send(mail.value()));
 
         cluster.await(() -> !sent.isEmpty());
         consumer.close();
         assertThat(same).isEqualTo(id);
-        assertThat(cancelled).isTrue();
+        assertThat(cancelled && moved && removed).isTrue();
         assertThat(sent).containsExactly("receipt for order 1042");
         assertThat(mails.stats().get().bytes()).isZero();
     }

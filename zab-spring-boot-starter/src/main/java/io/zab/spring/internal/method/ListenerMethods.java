@@ -14,6 +14,7 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.spring.ZabListener;
 import io.zab.spring.internal.json.JacksonCodecs;
 import io.zab.spring.internal.send.QueueBounds;
+import io.zab.spring.internal.trace.TraceContexts;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -58,8 +59,13 @@ final class ListenerMethods {
         WorkQueue<Object> queue =
                 recipes.queue(local, codec(method, method.resolve(annotation.codec()), payload), bounds);
         KeyValues tags = KeyValues.of("queue", recipes.fullName(local));
-        MessageHandler<Object> handler = delivery ->
-                calls.call("zab.listener.execution", name, tags, method, takesDelivery ? delivery : delivery.value());
+        MessageHandler<Object> handler = delivery -> calls.call(
+                "zab.listener.execution",
+                () -> TraceContexts.ofListener(delivery),
+                name,
+                tags,
+                method,
+                takesDelivery ? delivery : delivery.value());
         return new Binding(name, () -> new Binding.Consuming(queue.consume(concurrency, options, handler)));
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -85,12 +86,19 @@ final class MethodCalls {
     }
 
     /** Calls the method, and throws what it throws even if a decorator catches that. */
-    void call(String observation, String name, KeyValues tags, BeanMethod method, Object argument) throws Exception {
+    void call(
+            String observation,
+            Supplier<Observation.Context> context,
+            String name,
+            KeyValues tags,
+            BeanMethod method,
+            Object argument)
+            throws Exception {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         AtomicBoolean returned = new AtomicBoolean();
         Runnable call = () -> {
             try {
-                Observation.createNotStarted(observation, observations)
+                Observation.createNotStarted(observation, context, observations)
                         .contextualName(name)
                         .lowCardinalityKeyValues(method.tags().and(tags).and("name", name))
                         .observeChecked(() -> method.invoke(argument));

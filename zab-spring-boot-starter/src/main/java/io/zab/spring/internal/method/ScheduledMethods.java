@@ -3,6 +3,7 @@ package io.zab.spring.internal.method;
 import static io.zab.spring.internal.method.BeanMethod.require;
 
 import io.micrometer.common.KeyValues;
+import io.micrometer.observation.Observation;
 import io.zab.embedded.Cron;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.job.Job;
@@ -71,7 +72,9 @@ final class ScheduledMethods {
         return new Binding(
                 name,
                 () -> new Binding.Scheduled(
-                        name, job.run(run -> calls.call("zab.job.execution", name, KeyValues.empty(), method, run))));
+                        name,
+                        job.run(run -> calls.call(
+                                "zab.job.execution", Observation.Context::new, name, KeyValues.empty(), method, run))));
     }
 
     /** Spring's own annotation counts the periods from the end of the initial delay. */

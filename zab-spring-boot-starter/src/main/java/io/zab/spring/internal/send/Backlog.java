@@ -1,13 +1,16 @@
 package io.zab.spring.internal.send;
 
 import io.zab.recipes.internal.format.Refusal;
+import io.zab.recipes.internal.process.queue.PreparedChange;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.PreparedRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The committed messages that one queue has not stored yet, oldest first. Guarded by the lock of {@link SendBuffer}. */
+/** The committed requests that one queue has not applied yet, oldest first. Guarded by the lock of {@link SendBuffer}. */
 final class Backlog {
     /**
      * A round takes at most this fraction of the queue's free capacity. If other senders filled the queue during the
@@ -25,9 +28,11 @@ final class Backlog {
         Throwable failure;
     }
 
-    record Entry(long sequence, PreparedOffer offer, Backlog backlog, Receipt receipt) {}
+    record Entry(long sequence, PreparedRequest request, Backlog backlog, Receipt receipt) {}
 
     final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    final KeyUses keys = new KeyUses();
+    long messages;
     long valueBytes;
     /** Why a message last had to wait; null if none had to, or if a whole round fits again. */
     @Nullable
@@ -42,26 +47,50 @@ final class Backlog {
         retryAt = System.nanoTime() + RETRY_NANOS;
     }
 
-    /** Returns the oldest messages, as far as the queue is expected to accept them now. */
+    void add(Entry entry) {
+        entries.add(entry);
+        count(entry.request(), 1);
+    }
+
+    void remove(Entry entry) {
+        entries.remove(entry);
+        count(entry.request(), -1);
+    }
+
+    private void count(PreparedRequest request, int difference) {
+        keys.count(request, difference);
+        if (request instanceof PreparedOffer offer) {
+            messages += difference;
+            valueBytes += (long) difference * offer.valueBytes();
+        }
+    }
+
+    /** Returns the oldest requests, as far as the queue is expected to accept them now. */
     List<Entry> due(int max, boolean closing) {
         if (System.nanoTime() - retryAt < 0) {
             return List.of();
         }
         List<Entry> oldest = entries.stream()
                 .limit(max)
-                .takeWhile(entry -> entry.offer().isSupported())
+                .takeWhile(entry -> entry.request().isSupported())
                 .toList();
         if (oldest.isEmpty()) {
-            retryLater(entries.getFirst().offer().describeUnsupported());
+            retryLater(entries.getFirst().request().describeUnsupported());
             return oldest;
         }
-        var forecast = PreparedOffer.forecast(oldest.stream().map(Entry::offer).toList(), 0, 0, CAPACITY_DIVISOR);
+        List<Entry> round = select(oldest, max);
+        List<PreparedOffer> offers = offersOf(round.stream().map(Entry::request).toList());
+        if (offers.isEmpty()) {
+            obstacle = null;
+            return round;
+        }
+        var forecast = PreparedOffer.forecast(offers, 0, 0, CAPACITY_DIVISOR);
         Refusal refusal = forecast.accepted() == 0 ? forecast.refusal() : null;
         exceedsBounds = closing
                 && refusal != null
                 && (refusal.cause() == Refusal.Cause.LIMIT || refusal.cause() == Refusal.Cause.MEMORY);
         if (exceedsBounds) {
-            return oldest;
+            return round;
         }
         if (refusal != null) {
             retryLater(refusal.message());
@@ -69,6 +98,35 @@ final class Backlog {
             // Commits must wait for storage again, or steady senders would keep the backlog from ever emptying.
             obstacle = null;
         }
-        return oldest.subList(0, forecast.accepted());
+        return select(oldest, forecast.accepted());
+    }
+
+    /**
+     * Chooses the requests of a round. Any of them may be refused and repeated, so a request waits for a later round than
+     * those that must precede it. Only a cancellation passes a waiting request: it delivers nothing, and frees capacity.
+     */
+    private static List<Entry> select(List<Entry> oldest, int offersMax) {
+        List<Entry> round = new ArrayList<>();
+        KeyUses earlier = new KeyUses();
+        boolean inOrder = true;
+        int offers = 0;
+        for (Entry entry : oldest) {
+            PreparedRequest request = entry.request();
+            boolean free =
+                    !earlier.mustPrecede(request) && (request instanceof PreparedChange || ++offers <= offersMax);
+            inOrder &= free;
+            if (inOrder || (free && request instanceof PreparedChange change && change.isCancel())) {
+                round.add(entry);
+            }
+            earlier.count(request, 1);
+        }
+        return round;
+    }
+
+    static List<PreparedOffer> offersOf(List<PreparedRequest> requests) {
+        return requests.stream()
+                .filter(PreparedOffer.class::isInstance)
+                .map(PreparedOffer.class::cast)
+                .toList();
     }
 }

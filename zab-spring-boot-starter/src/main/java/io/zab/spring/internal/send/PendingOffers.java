@@ -1,40 +1,46 @@
 package io.zab.spring.internal.send;
 
+import io.zab.recipes.internal.process.queue.PreparedChange;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.PreparedRequest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The offers that wait for the commit of one transaction. */
+/** The offers, and the changes by key, that wait for the commit of one transaction. */
 public final class PendingOffers implements TransactionSynchronization {
     private final SendBuffer buffer;
-    private final List<PreparedOffer> offers = new ArrayList<>();
+    private final List<PreparedRequest> requests = new ArrayList<>();
     private final IdentityHashMap<Object, Integer> sizeAtSavepoint = new IdentityHashMap<>();
 
     private PendingOffers(SendBuffer buffer) {
         this.buffer = buffer;
     }
 
-    /** Adds an offer to the calling thread's transaction, or returns false if it has none. */
-    public static boolean defer(SendBuffer buffer, PreparedOffer offer) {
+    /** Adds a request to the calling thread's transaction, or returns false if it has none. */
+    public static boolean defer(SendBuffer buffer, PreparedRequest request) {
         if (!TransactionSynchronizationManager.isActualTransactionActive() && !Caller.isInTransactionCallback()) {
             return false;
         }
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            buffer.reserve(offer);
-            current(buffer).offers.add(offer);
+            buffer.reserve(request);
+            current(buffer).requests.add(request);
             return true;
         }
         // The caller is in afterCompletion, as a @TransactionalEventListener is. Spring only logs its exceptions.
         try {
-            buffer.reserve(offer);
+            buffer.reserve(request);
         } catch (RuntimeException e) {
-            buffer.reportDropped(List.of(offer), e.toString());
+            buffer.reportDropped(List.of(request), e.toString());
             throw e;
         }
-        buffer.deliver(List.of(offer));
+        buffer.deliver(List.of(request));
         return true;
     }
 
@@ -51,14 +57,14 @@ public final class PendingOffers implements TransactionSynchronization {
 
     @Override
     public void savepoint(Object savepoint) {
-        sizeAtSavepoint.put(savepoint, offers.size());
+        sizeAtSavepoint.put(savepoint, requests.size());
     }
 
     @Override
     public void savepointRollback(Object savepoint) {
         // An unknown savepoint is older than the first offer.
-        int kept = Math.min(sizeAtSavepoint.getOrDefault(savepoint, 0), offers.size());
-        List<PreparedOffer> undone = offers.subList(kept, offers.size());
+        int kept = Math.min(sizeAtSavepoint.getOrDefault(savepoint, 0), requests.size());
+        List<PreparedRequest> undone = requests.subList(kept, requests.size());
         buffer.release(undone);
         undone.clear();
     }
@@ -66,8 +72,8 @@ public final class PendingOffers implements TransactionSynchronization {
     /** An offer that a later callback adds misses this check, but has its place in the buffer. */
     @Override
     public void beforeCommit(boolean readOnly) {
-        if (!offers.isEmpty()) {
-            buffer.requireDeliverable(offers);
+        if (!requests.isEmpty()) {
+            buffer.requireDeliverable(requests);
         }
     }
 
@@ -83,11 +89,40 @@ public final class PendingOffers implements TransactionSynchronization {
     }
 
     private void offerAll() {
-        if (!offers.isEmpty()) {
-            List<PreparedOffer> due = List.copyOf(offers);
-            offers.clear();
+        if (!requests.isEmpty()) {
+            List<PreparedRequest> due = combine();
+            requests.clear();
             buffer.deliver(due);
         }
+    }
+
+    /**
+     * Applies the transaction's changes to its own earlier messages. Otherwise a consumer could take such a message
+     * between its offer and its change.
+     */
+    private List<PreparedRequest> combine() {
+        Map<List<String>, PreparedChange> deciding = new HashMap<>();
+        ArrayDeque<PreparedRequest> kept = new ArrayDeque<>();
+        List<PreparedRequest> cancelled = new ArrayList<>();
+        for (int i = requests.size() - 1; i >= 0; i--) {
+            PreparedRequest request = requests.get(i);
+            List<String> key = List.of(request.queue(), Objects.requireNonNullElse(request.key(), ""));
+            PreparedChange later = deciding.get(key);
+            if (later != null && later.isCancel()) {
+                cancelled.add(request);
+                continue;
+            }
+            if (request instanceof PreparedChange change && (later == null || change.isCancel())) {
+                deciding.put(key, change);
+            } else if (request instanceof PreparedOffer offer && later != null) {
+                offer.scheduleAs(later);
+            } else if (later != null) {
+                request = later; // This change must still run, because it may release the key for the next offer.
+            }
+            kept.addFirst(request);
+        }
+        buffer.release(cancelled);
+        return List.copyOf(kept);
     }
 
     @Override
@@ -95,10 +130,10 @@ public final class PendingOffers implements TransactionSynchronization {
         if (status == STATUS_COMMITTED) {
             // Offers are left if another synchronization's afterCommit has thrown, or has sent them.
             offerAll();
-        } else if (!offers.isEmpty()) {
-            buffer.release(offers);
+        } else if (!requests.isEmpty()) {
+            buffer.release(requests);
             if (status == STATUS_UNKNOWN) {
-                buffer.reportDropped(offers, "the outcome of the database's transaction is unknown");
+                buffer.reportDropped(requests, "the outcome of the database's transaction is unknown");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.zab.spring.internal.send;
 
+import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
@@ -8,8 +9,10 @@ import io.zab.PayloadTooLargeException;
 import io.zab.ResultLostException;
 import io.zab.embedded.internal.Backend;
 import io.zab.recipes.internal.format.Checks;
+import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.PreparedRequest;
 import io.zab.spring.internal.send.Backlog.Entry;
 import io.zab.spring.internal.send.Backlog.Receipt;
 import java.time.Duration;
@@ -33,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the messages of transactions until their queues have stored them. Thread-safe.
+ * Holds the messages of transactions until their queues have stored them, and the changes by key among them. Thread-safe.
  *
  * <p>A message reserves its memory before the commit, so a committed one always fits. One thread offers the messages in
  * rounds. An offer has no deadline, and is repeated only if it is known to have added nothing. So each committed message
@@ -44,6 +47,9 @@ public final class SendBuffer implements AutoCloseable {
     private static final int ROUND_MAX = 256;
     /** Leaves most of the priority lane to acknowledgements. */
     private static final int PRIORITY_ROUND_MAX = 32;
+
+    /** Trace contexts have this fraction of the buffer's size for themselves, so that they never keep a message out. */
+    private static final int TRACE_DIVISOR = 4;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -77,6 +83,7 @@ public final class SendBuffer implements AutoCloseable {
     private @Nullable NotAppliedException rejection;
 
     private long reservedBytes;
+    private long traceBytes;
     private long sequence;
     private long warnAt = System.nanoTime();
     private boolean closing;
@@ -110,10 +117,34 @@ public final class SendBuffer implements AutoCloseable {
 
     // ---- The transaction's thread
 
-    /** Reserves memory or throws. The caller must later release, drop or deliver the offer. */
-    void reserve(PreparedOffer offer) {
-        offer.requirePossible();
-        long bytes = offer.heapBytes();
+    /**
+     * Waits until a request outside a transaction cannot overtake a committed one for its key, or throws. A send that
+     * overtook a cancellation would be lost.
+     */
+    public void awaitEarlier(PreparedRequest request) {
+        if (request.key() == null || pending() == 0) {
+            return;
+        }
+        locked(() -> {
+            if (!await(timeoutNanos, () -> {
+                Backlog backlog = backlogs.get(request.queue());
+                return backlog == null || !backlog.keys.mustPrecede(request);
+            })) {
+                throw new DeadlinePassedException("Not applied: an earlier transaction's request for the same key of "
+                        + Kind.QUEUE.named(request.queue()) + " still waits for the cluster. Try again later");
+            }
+        });
+    }
+
+    /** Reserves memory or throws. The caller must later release, drop or deliver the request. */
+    void reserve(PreparedRequest request) {
+        if (request instanceof PreparedOffer offer) {
+            offer.requirePossible();
+        } else {
+            // A callback's change misses the check before the commit, and would hold its queue up until the upgrade.
+            locked(() -> requireSupported(request));
+        }
+        long bytes = request.heapBytes();
         locked(() -> {
             await(timeoutNanos, () -> reservedBytes + bytes <= bytesMax || !isFlowing(backlogs.keySet()));
             if (reservedBytes + bytes > bytesMax) {
@@ -121,35 +152,52 @@ public final class SendBuffer implements AutoCloseable {
                         + bytesMax + " bytes, and this one needs " + bytes
                         + ". Try again later, send fewer in one transaction, or raise zab.template.buffer-max");
             }
-            reservedBytes += bytes;
+            if (request instanceof PreparedOffer offer && traceBytes + traceBytes(offer) > bytesMax / TRACE_DIVISOR) {
+                offer.setTrace("");
+            }
+            account(request, 1);
         });
     }
 
-    void release(List<PreparedOffer> offers) {
-        locked(() -> offers.forEach(offer -> {
-            reservedBytes -= offer.heapBytes();
-            endCommit(offer);
+    private void account(PreparedRequest request, int sign) {
+        reservedBytes += sign * request.heapBytes();
+        traceBytes += request instanceof PreparedOffer offer ? sign * traceBytes(offer) : 0;
+    }
+
+    private static long traceBytes(PreparedOffer offer) {
+        return 2L * offer.trace().length();
+    }
+
+    void release(List<PreparedRequest> requests) {
+        locked(() -> requests.forEach(request -> {
+            account(request, -1);
+            endCommit(request);
         }));
     }
 
-    private void endCommit(PreparedOffer offer) {
-        committing.computeIfPresent(offer.queue(), (queue, offers) -> {
-            offers.remove(offer);
-            return offers.isEmpty() ? null : offers;
-        });
+    private void endCommit(PreparedRequest request) {
+        if (request instanceof PreparedOffer offer) {
+            committing.computeIfPresent(offer.queue(), (queue, offers) -> {
+                offers.remove(offer);
+                return offers.isEmpty() ? null : offers;
+            });
+        }
     }
 
-    /** Throws if a transaction with these offers should roll back. */
-    void requireDeliverable(List<PreparedOffer> offers) {
+    private void requireSupported(PreparedRequest request) {
+        await(timeoutNanos, () -> request.isSupported() || request.isHeld());
+        if (!request.isSupported()) {
+            throw new NotAppliedException("Not applied: " + request.describeUnsupported());
+        }
+    }
+
+    /** Throws if a transaction with these requests should roll back. */
+    void requireDeliverable(List<PreparedRequest> requests) {
+        List<PreparedOffer> offers = Backlog.offersOf(requests);
         locked(() -> {
             await(timeoutNanos, () -> !availability.isStarting());
             availability.requireNoOutage();
-            for (PreparedOffer offer : offers) {
-                await(timeoutNanos, () -> offer.isSupported() || offer.isHeld());
-                if (!offer.isSupported()) {
-                    throw new NotAppliedException("Not applied: " + offer.describeUnsupported());
-                }
-            }
+            offers.forEach(this::requireSupported);
             offers.stream().collect(Collectors.groupingBy(PreparedOffer::queue)).forEach((queue, ofQueue) -> {
                 requireCapacity(queue, ofQueue);
                 committing.computeIfAbsent(queue, any -> new HashSet<>()).addAll(ofQueue);
@@ -168,13 +216,13 @@ public final class SendBuffer implements AutoCloseable {
         long began = System.nanoTime();
         while (true) {
             Backlog ahead = backlogs.getOrDefault(queue, new Backlog());
-            var forecast = PreparedOffer.forecast(offers, ahead.entries.size(), ahead.valueBytes, 1);
+            var forecast = PreparedOffer.forecast(offers, ahead.messages, ahead.valueBytes, 1);
             Refusal refusal = forecast.refusal();
             Set<PreparedOffer> others = committing.get(queue);
             if (refusal == null && others != null && !forecast.consumed()) {
                 long bytes = ahead.valueBytes
                         + others.stream().mapToLong(PreparedOffer::valueBytes).sum();
-                refusal = PreparedOffer.forecast(offers, (long) ahead.entries.size() + others.size(), bytes, 1)
+                refusal = PreparedOffer.forecast(offers, ahead.messages + others.size(), bytes, 1)
                         .refusal();
             }
             if (refusal == null) {
@@ -192,20 +240,19 @@ public final class SendBuffer implements AutoCloseable {
         }
     }
 
-    /** Takes committed offers. The caller still holds its connection, so it waits for them only until a retry is needed. */
-    void deliver(List<PreparedOffer> offers) {
+    /** Takes committed requests. The caller still holds its connection, so it waits for them only until a retry is needed. */
+    void deliver(List<PreparedRequest> requests) {
         Receipt receipt = new Receipt();
         Set<String> queues = new HashSet<>();
         locked(() -> {
-            for (PreparedOffer offer : offers) {
-                endCommit(offer);
-                Backlog backlog = backlogs.computeIfAbsent(offer.queue(), any -> new Backlog());
-                backlog.entries.add(new Entry(sequence++, offer, backlog, receipt));
-                backlog.valueBytes += offer.valueBytes();
-                queues.add(offer.queue());
+            for (PreparedRequest request : requests) {
+                endCommit(request);
+                Backlog backlog = backlogs.computeIfAbsent(request.queue(), any -> new Backlog());
+                backlog.add(new Entry(sequence++, request, backlog, receipt));
+                queues.add(request.queue());
             }
-            receipt.open = offers.size();
-            pending.addAndGet(offers.size());
+            receipt.open = requests.size();
+            pending.addAndGet(requests.size());
             if (closed || availability.hasStopped()) {
                 giveUp("the node or its sender has stopped");
             }
@@ -217,19 +264,19 @@ public final class SendBuffer implements AutoCloseable {
                     && Caller.isInModulithListener()
                     && !await(timeoutNanos - (System.nanoTime() - began), () -> receipt.open == 0)) {
                 throw new IllegalStateException("The transaction has committed, but " + receipt.open + " of "
-                        + describe(offers) + " are not stored yet. Let Spring Modulith resubmit the event");
+                        + describe(requests) + " are not stored yet. Let Spring Modulith resubmit the event");
             }
             if (receipt.failure != null) {
                 throw new IllegalStateException(
-                        "The transaction has committed, but " + describe(offers) + " may be lost: " + receipt.failure,
+                        "The transaction has committed, but " + describe(requests) + " may be lost: " + receipt.failure,
                         receipt.failure);
             }
         });
     }
 
-    void reportDropped(List<PreparedOffer> offers, String reason) {
-        dropped.addAndGet(offers.size());
-        LOG.error("Giving up {}: {}", describe(offers), reason);
+    void reportDropped(List<PreparedRequest> requests, String reason) {
+        dropped.addAndGet(requests.size());
+        LOG.error("Giving up {}: {}", describe(requests), reason);
     }
 
     /** Returns whether these queues have buffered messages, and none of them waits for a retry. */
@@ -279,7 +326,7 @@ public final class SendBuffer implements AutoCloseable {
                 .limit(max)
                 .toList();
         for (Entry entry : due) {
-            CompletableFuture<?> result = entry.offer()
+            CompletableFuture<?> result = entry.request()
                     .submitWithoutDeadline(
                             urgent ? MountHost.Lane.PRIORITY : MountHost.Lane.DIRECT, entry.backlog().exceedsBounds);
             round.add(new Attempt(entry, result.handle((value, failure) -> failure == null ? value : failure)));
@@ -307,7 +354,7 @@ public final class SendBuffer implements AutoCloseable {
         if (!round.isEmpty() || backlogs.isEmpty()) {
             rejection = null;
         }
-        List<PreparedOffer> withoutResult = new ArrayList<>();
+        List<PreparedRequest> withoutResult = new ArrayList<>();
         for (Attempt attempt : round) {
             Entry entry = attempt.entry();
             Object outcome = attempt.outcome().getNow(null);
@@ -317,11 +364,11 @@ public final class SendBuffer implements AutoCloseable {
                 rejection = e;
                 entry.backlog().retryLater(String.valueOf(e.getMessage()));
             } else if (outcome instanceof ResultLostException) {
-                withoutResult.add(entry.offer());
+                withoutResult.add(entry.request());
                 remove(entry);
             } else if (outcome instanceof Throwable failure) {
                 entry.receipt().failure = failure;
-                reportDropped(List.of(entry.offer()), failure.toString());
+                reportDropped(List.of(entry.request()), failure.toString());
                 remove(entry);
             } else if (outcome != null) {
                 remove(entry);
@@ -338,12 +385,11 @@ public final class SendBuffer implements AutoCloseable {
 
     private void remove(Entry entry) {
         Backlog backlog = entry.backlog();
-        backlog.entries.remove(entry);
-        backlog.valueBytes -= entry.offer().valueBytes();
+        backlog.remove(entry);
         if (backlog.entries.isEmpty()) {
-            backlogs.remove(entry.offer().queue());
+            backlogs.remove(entry.request().queue());
         }
-        reservedBytes -= entry.offer().heapBytes();
+        account(entry.request(), -1);
         entry.receipt().open--;
         pending.decrementAndGet();
     }
@@ -368,7 +414,7 @@ public final class SendBuffer implements AutoCloseable {
         NodeClosedException failure = new NodeClosedException(reason);
         for (Backlog backlog : List.copyOf(backlogs.values())) {
             List<Entry> left = List.copyOf(backlog.entries);
-            reportDropped(left.stream().map(Entry::offer).toList(), reason);
+            reportDropped(left.stream().map(Entry::request).toList(), reason);
             for (Entry entry : left) {
                 entry.receipt().failure = failure;
                 remove(entry);
@@ -404,8 +450,12 @@ public final class SendBuffer implements AutoCloseable {
         return met;
     }
 
-    private static String describe(List<PreparedOffer> offers) {
-        return offers.size() + " message(s) for "
-                + offers.stream().map(PreparedOffer::queue).distinct().limit(10).toList();
+    private static String describe(List<PreparedRequest> requests) {
+        return requests.size() + " message(s) for "
+                + requests.stream()
+                        .map(PreparedRequest::queue)
+                        .distinct()
+                        .limit(10)
+                        .toList();
     }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.loop.EventLoops;
 import io.zab.transport.netty.loop.NameLookup;
 import java.net.InetAddress;
@@ -182,7 +183,15 @@ public final class Dialer implements AutoCloseable {
             }
             if (cause instanceof CertificateException) {
                 return "this client rejects its certificate (" + cause.getMessage()
-                        + "). It must be current, name that host, and come from an authority in zab.tls.ca";
+                        + "). It must be current, name that host, and come from an authority in zab.tls.ca"
+                        + " or zab.tls.bundle";
+            }
+            String text = String.valueOf(cause.getMessage());
+            // Some balancers answer an unknown version with the general alert.
+            if (cause instanceof SSLException
+                    && (TlsFailures.isProtocolMismatch(text) || text.contains("handshake_failure"))) {
+                return "it refused the handshake (" + text + "). A client needs TLS 1.3. If a balancer ends TLS there,"
+                        + " let it pass TCP through, or enable TLS 1.3 in it";
             }
         }
         return "it closed the connection" + (failure == null ? "" : " (" + failure.getMessage() + ")")

@@ -73,7 +73,17 @@ public final class HttpsFiles {
 
     /** Returns a client's context that trusts only the certificates in a file. */
     public static SSLContext trusting(Path authorities) throws KeyException {
+        return trusting(authorities, "");
+    }
+
+    /** @param keyStoreAdvice how else the caller's user can supply a key store; empty if there is no other way */
+    public static SSLContext trusting(Path authorities, String keyStoreAdvice) throws KeyException {
         KeyFile file = KeyFile.read("trust file", authorities);
+        if (KeyStores.isKeyStore(file)) {
+            String command = KeyStores.isJks(file) ? "keytool -list -rfc -keystore " : "openssl pkcs12 -nokeys -in ";
+            throw file.error("is a key store. " + (keyStoreAdvice.isEmpty() ? "Export" : keyStoreAdvice + ". Or export")
+                    + " its certificates as PEM with: " + command + file.path() + " > ca.pem");
+        }
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);

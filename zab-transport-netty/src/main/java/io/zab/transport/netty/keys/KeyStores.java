@@ -25,6 +25,10 @@ final class KeyStores {
         return start.matches("(feedfeed|30(80|81..|82....|83......)020103).*");
     }
 
+    static boolean isJks(KeyFile store) {
+        return store.bytes()[0] == (byte) 0xfe;
+    }
+
     /** Returns the store's only private key with its certificates. */
     static OwnCertificate ownCertificate(KeyFile file, char[] password) throws KeyException {
         if (!isKeyStore(file) && PemFiles.isPem(file)) {

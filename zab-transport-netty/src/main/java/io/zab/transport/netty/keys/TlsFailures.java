@@ -71,7 +71,7 @@ public final class TlsFailures {
             // Netty's message would quote the bytes.
             return "it sent bytes that are not TLS. Check the address, and any proxy between the nodes";
         }
-        if (lower.contains("protocol_version") || (lower.contains("protocol") && lower.contains("tlsv1"))) {
+        if (isProtocolMismatch(message)) {
             return "it does not offer TLS 1.3, which this node requires (" + message + ")";
         }
         if (lower.contains("received fatal alert")) {
@@ -83,6 +83,12 @@ public final class TlsFailures {
             return "it presented no certificate. Give it a key and a certificate that this node trusts";
         }
         return "TLS failed: " + message;
+    }
+
+    /** Returns whether the message of a TLS failure says that the two sides share no version of TLS. */
+    public static boolean isProtocolMismatch(String message) {
+        String lower = message.toLowerCase(Locale.ROOT);
+        return lower.contains("protocol_version") || (lower.contains("protocol") && lower.contains("tlsv1"));
     }
 
     /** Explains a failure of the {@code TlsSelfTest}. */
