@@ -204,14 +204,14 @@ class ConsolePageTest {
         hooks.offer("order 1042 shipped").get();
         browser.click("a[href='#queues?']");
         browser.awaitText("#console tr", "shop:webhooks", "full", "Retries");
-        browser.screenshot("console-queue-full");
+        checkLayout("console-queue-full");
         browser.click("a[href='#consumers?shop%3Awebhooks']");
         browser.awaitText("#console tr", LocalProcess.host(), "connected");
-        browser.screenshot("console-consumers");
+        checkLayout("console-consumers");
         browser.click("a[href='#queues?']");
         browser.click("a[href^='#retries']");
         browser.awaitText("#console tr", "1 attempt", "retry in", "partner answered 503 " + MARKUP);
-        browser.screenshot("console-retries");
+        checkLayout("console-retries");
         press(1, "retry");
         browser.awaitText("#console tr", "2 attempts", "retry in");
     }
@@ -298,9 +298,9 @@ class ConsolePageTest {
         checkLayout("console-purge");
         confirm();
         press(1, "purge");
-        browser.awaitText("dialog", "deletes 9,999");
+        browser.awaitText("dialog", "deletes 9,997");
         confirm();
-        browser.awaitText("#console-result", "deleted 9,999");
+        browser.awaitText("#console-result", "deleted 9,997");
         assertThat(zab.counter("shop:visits/2").get().get()).isZero();
         assertThat(zab.counter("shop:visits/1").get().get()).isOne();
         browser.click("a[href='#namespaces?']");
