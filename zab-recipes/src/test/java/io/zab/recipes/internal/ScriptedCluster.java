@@ -112,6 +112,7 @@ public final class ScriptedCluster {
         /** The heap that a collection frees. */
         public long garbageBytes;
 
+        public int connectionsMax = Integer.MAX_VALUE;
         public int collections;
         public String notReadyReason;
 
@@ -139,7 +140,7 @@ public final class ScriptedCluster {
 
         public Gateway gateway() {
             if (gateway == null) {
-                gateway = new Gateway(recipes, () -> clusterId, tokens::get);
+                gateway = new Gateway(recipes, () -> clusterId, tokens::get, connectionsMax);
             }
             return gateway;
         }

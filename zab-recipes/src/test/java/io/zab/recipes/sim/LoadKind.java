@@ -110,20 +110,28 @@ enum LoadKind {
             bystanderAt(run, server);
             run.every(SECOND, () -> writeKeys(run, server, 50));
             neighbours(run, server, run.random.nextInt(5, 60), client -> {
-                watch(client.zab, "key");
+                watch(client.zab, "key", () -> {});
                 run.after(run.random.nextLong(3 * SECOND), () -> client.deaf = run.random.nextBoolean());
             });
         }
     },
-    /** Another token's watches take much of the server's heap. The bystander then starts fewer than its own share. */
+    /** Another token's watches fill or exceed its account. The bystander then starts fewer than its own share. */
     MANY_WATCHES(22) {
         @Override
         void start(LoadRun run) {
             LoadNode server = run.anyNode();
             Bystander bystander = new Bystander(run, new LoadClient(run, server, "bystander").zab);
-            neighbours(run, server, 2, client -> watchKeys(client.zab, 38_000 / SCALE));
+            neighbours(
+                    run, server, run.random.nextInt(2, 6), client -> watchKeys(client.zab, 38_000 / SCALE, () -> {}));
             int own = run.random.nextInt(20_000, 65_000) / SCALE;
-            run.after(3 * SECOND, () -> watchKeys(bystander.zab, own));
+            int[] begun = {0};
+            run.after(3 * SECOND, () -> watchKeys(bystander.zab, own, () -> begun[0]++));
+            run.after(
+                    20 * SECOND,
+                    () -> run.check(
+                            begun[0] == own && bystander.zab.process().views().describeSuspendedSubscriptions() == null,
+                            "KeepsItsWatches",
+                            begun[0] + " of the bystander's " + own + " watches began, or some were suspended"));
         }
     },
     /** Hundreds of clients of another token start, with the same jobs. */
@@ -214,14 +222,16 @@ enum LoadKind {
         }
     }
 
-    private static void watchKeys(Engine zab, int count) {
-        IntStream.range(0, count).forEach(i -> watch(zab, "key" + i + "/"));
+    private static void watchKeys(Engine zab, int count, Runnable onReset) {
+        IntStream.range(0, count).forEach(i -> watch(zab, "key" + i + "/", onReset));
     }
 
-    private static void watch(Engine zab, String prefix) {
+    private static void watch(Engine zab, String prefix, Runnable onReset) {
         zab.config().watch(prefix, new Watcher() {
             @Override
-            public void onReset(List<Entry> entries) {}
+            public void onReset(List<Entry> entries) {
+                onReset.run();
+            }
 
             @Override
             public void onChanges(List<Change> changes) {}

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -46,6 +47,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
     private final Map<PendingProposal, Runnable> unsent = new HashMap<>();
     private Object lastResult;
     private long polls;
+    private long sendingUntil;
 
     LoadNode(LoadRun run) {
         this.run = run;
@@ -58,6 +60,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
     @Override
     public void start(ProcessHost started) {
         host = started;
+        sendingUntil = host.clock();
         permits = new Permits(REQUESTS_MAX, (64 << 20) / LoadRun.SCALE, TIMEOUTS.followerTimeout(), host::clock);
         delayed = new DelayedProposals(
                 new Throttle(TIMEOUTS.followerTimeout(), host::clock),
@@ -75,7 +78,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
                         TIMEOUTS,
                         LoadClient.PROPOSE_TIMEOUT,
                         () -> LoadRun.PAYLOAD_BYTES));
-        gateway = new Gateway(recipes, () -> "simulated", LoadClient::rightsOf);
+        gateway = new Gateway(recipes, () -> "simulated", LoadClient::rightsOf, Integer.MAX_VALUE);
     }
 
     /** Writes a record that the recipes ignore, like one of the application. Returns false if the node refuses it. */
@@ -121,6 +124,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
 
     void onSent(long bytes) {
         host.occupyApplyThread(bytes * SENT_BYTE_NANOS);
+        sendingUntil = nanoTime() + bytes * SENT_BYTE_NANOS;
     }
 
     @Override
@@ -195,9 +199,10 @@ final class LoadNode implements ProcessClient, RecipeHost {
                 cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
     }
 
+    /** An event takes no simulated time, but the code that sends must see how long that has taken. */
     @Override
     public long nanoTime() {
-        return host.clock();
+        return sendingUntil - host.clock() > 0 ? sendingUntil : host.clock();
     }
 
     @Override
@@ -208,6 +213,12 @@ final class LoadNode implements ProcessClient, RecipeHost {
     @Override
     public long heapBytes() {
         return (256 << 20) / LoadRun.SCALE;
+    }
+
+    /** The estimate for an unscaled heap. */
+    @Override
+    public OptionalLong heapCapacity() {
+        return OptionalLong.of((162 << 20) / LoadRun.SCALE);
     }
 
     @Override

@@ -91,17 +91,7 @@ class RecipeSimulationTest {
 
     @ParameterizedTest
     @Tag("long")
-    @EnumSource(
-            names = {
-                "IMPORT",
-                "DISTANT_VOTER",
-                "NARROW_LINK",
-                "DEAD_FOLLOWER",
-                "FLOOD",
-                "WATCH",
-                "DEPLOY",
-                "DEAF_HOLDER"
-            })
+    @EnumSource(LoadKind.class)
     void bystanderKeepsItsLockAndRunsItsJobBesideTheLoad(LoadKind kind) throws InterruptedException {
         boolean full = !"ci".equals(System.getProperty("zab.long.size"));
         assertPasses("--load=" + kind, full ? "--seeds=21..40" : "--seeds=21..23");

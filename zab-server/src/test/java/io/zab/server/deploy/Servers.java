@@ -27,15 +27,26 @@ final class Servers {
     private final Map<Integer, Map<String, String>> variables = new HashMap<>();
     private final Installation zab;
     private final NodeClient client = new NodeClient();
-    private final Path token;
+    private final Path directory;
 
     Servers(Installation zab, Path directory) throws IOException {
+        this(zab, directory, Map.of(), List.of("shop"));
+    }
+
+    /** @param tenants the namespaces, each of which gets a token */
+    Servers(Installation zab, Path directory, Map<String, String> more, List<String> tenants) throws IOException {
         this.zab = zab;
-        String secret = "0123456789abcdef".repeat(4);
-        token = Files.writeString(directory.resolve("token"), secret);
-        Files.writeString(directory.resolve("tokens"), secret + " client ns=shop\n");
+        this.directory = directory;
+        for (String tenant : tenants) {
+            Files.writeString(directory.resolve(tenant + ".token"), tokenOf(tenant));
+        }
+        Files.write(
+                directory.resolve("tokens"),
+                tenants.stream()
+                        .map(each -> tokenOf(each) + " client ns=" + each)
+                        .toList());
         for (int id : IDS) {
-            Map<String, String> settings = new HashMap<>();
+            Map<String, String> settings = new HashMap<>(more);
             settings.put("ZAB_ID", "" + id);
             settings.put("ZAB_PEERS", "1=" + address(0) + ",2=" + address(1) + ",3=" + address(2));
             settings.put("ZAB_TLS_ENABLED", "false");
@@ -52,6 +63,10 @@ final class Servers {
             restart(id);
         }
         IDS.forEach(id -> await(url(id), "/health/ready", text -> true));
+    }
+
+    static String tokenOf(String tenant) {
+        return tenant + "0123456789abcdef".repeat(4);
     }
 
     void kill(int id) {
@@ -72,14 +87,28 @@ final class Servers {
     }
 
     Zab connect(String servers) {
+        return connect(servers, "shop");
+    }
+
+    Zab connectAs(String tenant) {
+        return connect(address(6), tenant);
+    }
+
+    private Zab connect(String servers, String tenant) {
         Properties settings = new Properties();
         settings.putAll(Map.of(
-                "zab.servers", servers,
-                "zab.tls.enabled", "false",
-                "zab.token-file", token.toString(),
-                "zab.recipes.lease", "60s",
-                "zab.namespace", "shop",
-                "zab.startup-timeout", "60s"));
+                "zab.servers",
+                servers,
+                "zab.tls.enabled",
+                "false",
+                "zab.token-file",
+                directory.resolve(tenant + ".token").toString(),
+                "zab.recipes.lease",
+                "60s",
+                "zab.namespace",
+                tenant,
+                "zab.startup-timeout",
+                "60s"));
         return Zab.start(settings);
     }
 

@@ -8,6 +8,7 @@ import io.zab.transport.netty.frames.FrameSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,9 +42,8 @@ class FramePortTest {
         final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
         final FrameSocket socket;
 
-        Client(FramePort port, SSLContext tls, byte[] first) {
-            var address = InetSocketAddress.createUnresolved(
-                    LOOPBACK.getHostAddress(), port.address().getPort());
+        Client(int port, SSLContext tls, byte[] first) {
+            var address = InetSocketAddress.createUnresolved(LOOPBACK.getHostAddress(), port);
             Dialer dialer = new Dialer(List.of(address), tls == null ? null : () -> tls);
             opened.push(dialer);
             socket = dialer.dial(FRAME_BYTES_MAX, this).socket();
@@ -51,7 +51,7 @@ class FramePortTest {
         }
 
         Client(FramePort port, SSLContext tls) {
-            this(port, tls, new byte[1]);
+            this(port.address().getPort(), tls, new byte[1]);
         }
 
         @Override
@@ -80,7 +80,6 @@ class FramePortTest {
         FramePort port = new FramePort(new InetSocketAddress(LOOPBACK, 0), tls, PENDING_MAX, (socket, first) -> {
             socket.limitFrames(FRAME_BYTES_MAX);
             if (first[0] != 0) {
-                socket.closeAsFull();
                 return null;
             }
             return new FrameSocket.Listener() {
@@ -151,7 +150,8 @@ class FramePortTest {
         sender.socket.send(new byte[FRAME_BYTES_MAX + 1]);
 
         assertThat(sender.events.take()).isInstanceOf(String.class);
-        assertThat(new Client(port, null, new byte[8193]).events.take()).isInstanceOf(String.class);
+        assertThat(new Client(port.address().getPort(), null, new byte[8193]).events.take())
+                .isInstanceOf(String.class);
         neighbour.assertEchoes();
     }
 
@@ -194,8 +194,19 @@ class FramePortTest {
         new Client(port(() -> otherHost), keys).assertClosed("No subject alternative names matching");
         new Client(port(() -> keys), null).assertClosed("it requires TLS");
         new Client(plain, keys).assertClosed("it does not use TLS");
-        new Client(plain, null, new byte[] {1}).assertClosed("limit of connections");
+        new Client(plain.address().getPort(), null, new byte[] {1}).assertClosed("closed the connection");
         plain.close();
         new Client(plain, null).assertClosed("cannot be reached");
+    }
+
+    @Test
+    void clientUnderstandsThatAnOlderServerIsFull() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
+            Client client = new Client(server.getLocalPort(), null, new byte[1]);
+            try (Socket accepted = server.accept()) {
+                accepted.getOutputStream().write(new byte[] {'z', 'a', 'b', 2, 'z', 'a', 'b', 3});
+                client.assertClosed("limit of connections");
+            }
+        }
     }
 }

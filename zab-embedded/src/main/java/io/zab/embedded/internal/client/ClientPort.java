@@ -38,12 +38,6 @@ public final class ClientPort implements AutoCloseable {
     private final Gateway gateway;
     private final FramePort port;
     private final AtomicLong refused = new AtomicLong();
-    private final AtomicLong shed = new AtomicLong();
-    private final Shares<FrameSocket> shares =
-            new Shares<>(CONNECTIONS_MAX, HEAP / 6, FrameSocket::bufferedBytes, socket -> {
-                shed.incrementAndGet();
-                socket.close("its token uses the largest share of a full server");
-            });
 
     /**
      * Opens the port of a node that has started.
@@ -62,8 +56,10 @@ public final class ClientPort implements AutoCloseable {
         this.gateway = new Gateway(
                 RecipeNode.of(recipes),
                 () -> node.admin().clusterId(),
-                token -> tokens.get().clientRightsOf(token));
+                token -> tokens.get().clientRightsOf(token),
+                CONNECTIONS_MAX);
         this.port = new FramePort(address, tls, PENDING_MAX, new Acceptor());
+        LOG.info(gateway.describeHeapPlan());
     }
 
     /** Returns the address with its actual port. */
@@ -73,7 +69,7 @@ public final class ClientPort implements AutoCloseable {
 
     /** Returns the number of authenticated connections, without the standby ones. */
     public int connections() {
-        return shares.connections();
+        return gateway.connectionsInUse();
     }
 
     public int connectionsMax() {
@@ -82,7 +78,7 @@ public final class ClientPort implements AutoCloseable {
 
     /** Returns how many connections have been refused for their token or settings, or closed for lack of capacity. */
     public long refused() {
-        return refused.get() + shed.get();
+        return refused.get() + gateway.evictions();
     }
 
     /** Closes all connections, so that the clients move to other servers. Call it before the node closes. Idempotent. */
@@ -97,28 +93,19 @@ public final class ClientPort implements AutoCloseable {
 
     private final class Acceptor implements FramePort.Acceptor {
         private Tokens checked = tokens.get();
-        private long logged;
         private int unservedSweeps;
 
         @Override
         public FrameSocket.@Nullable Listener accept(FrameSocket socket, byte[] hello) {
             Gateway.Accepted accepted = gateway.accept(new SocketLink(socket.remoteAddress(), socket));
             accepted.onFrame(hello);
-            Rights rights = accepted.rights();
-            if (rights == null) {
-                refused.incrementAndGet();
-                socket.close("it was refused");
-            } else if (accepted.isStandby()
-                    ? shares.addStandby(rights.name(), socket)
-                    : shares.add(rights.name(), socket)) {
+            if (accepted.rights() != null) {
                 socket.limitFrames(Link.FRAME_BYTES_MAX);
-                socket.watchBuffers(shares::onGrowth);
-                accepted.onAttach(() -> shares.promote(socket));
-                return SocketLink.listener(accepted, () -> shares.remove(rights.name(), socket));
-            } else {
-                shed.incrementAndGet();
-                socket.closeAsFull();
+                socket.watchBuffers(gateway::onBuffered);
+                return SocketLink.listener(accepted);
             }
+            refused.incrementAndGet();
+            socket.close("it was refused");
             accepted.onClosed("it was refused");
             return null;
         }
@@ -145,14 +132,6 @@ public final class ClientPort implements AutoCloseable {
             if (!checked.equals(tokens.get())) {
                 checked = tokens.get();
                 gateway.recheckTokens();
-            }
-            if (shed.get() > 2 * logged) {
-                logged = shed.get();
-                LOG.warn(
-                        "The client port has closed {} connections at its limits of {} connections and {} MiB of buffers. Give the server more heap",
-                        logged,
-                        CONNECTIONS_MAX,
-                        HEAP / 6 >> 20);
             }
         }
     }

@@ -69,7 +69,7 @@ public final class ManagedClient implements Backend {
     }
 
     private Link dial(Link.Listener listener) {
-        Dialer.Dialed dialed = dialer.dial(Link.FRAME_BYTES_MAX, SocketLink.listener(listener, () -> {}));
+        Dialer.Dialed dialed = dialer.dial(Link.FRAME_BYTES_MAX, SocketLink.listener(listener));
         return new SocketLink(dialed.address(), dialed.socket());
     }
 

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the recipes a socket as their link. Without a socket, the link has already ended. */
 record SocketLink(String address, @Nullable FrameSocket socket) implements Link {
-    /** Passes a socket's events to the recipes, and then its end to {@code afterClose}. */
-    static FrameSocket.Listener listener(Link.Listener target, Runnable afterClose) {
+    /** Passes a socket's events to the recipes. */
+    static FrameSocket.Listener listener(Link.Listener target) {
         return new FrameSocket.Listener() {
             @Override
             public void onFrame(byte[] frame) {
@@ -16,11 +16,7 @@ record SocketLink(String address, @Nullable FrameSocket socket) implements Link 
 
             @Override
             public void onClosed(String reason) {
-                try {
-                    target.onClosed(reason);
-                } finally {
-                    afterClose.run();
-                }
+                target.onClosed(reason);
             }
         };
     }
@@ -35,6 +31,11 @@ record SocketLink(String address, @Nullable FrameSocket socket) implements Link 
     @Override
     public long queuedBytes() {
         return socket == null ? 0 : socket.unsentBytes();
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return socket == null ? 0 : socket.bufferedBytes();
     }
 
     @Override

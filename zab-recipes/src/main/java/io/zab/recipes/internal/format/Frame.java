@@ -99,7 +99,7 @@ public sealed interface Frame {
     @Tag(26)
     record Passed(long number, long zxid, int payloadBytesMax, int commandWindowBytes) implements Frame {}
 
-    /** A piece of the answer to a query or a subscription. Answers do not interleave. */
+    /** A page of the answer to a query or a subscription. Answers interleave only from protocol 2. */
     @Tag(27)
     record Answered(long number, long zxid, List<View> parts, boolean last) implements Frame {}
 
@@ -145,6 +145,15 @@ public sealed interface Frame {
      */
     @Tag(121)
     record Inactive(boolean held, String cause) implements Frame {}
+
+    /**
+     * Protocol 2: the token's account has no memory for a query or a subscription. The client discards the pages that it has
+     * of the answer, and may ask again.
+     *
+     * @param cause empty if it is that of the link's previous such frame
+     */
+    @Tag(122)
+    record Declined(long number, String cause) implements Frame {}
 
     /** Why a server cannot serve a client. The constants' names are sent. */
     enum Obstacle {

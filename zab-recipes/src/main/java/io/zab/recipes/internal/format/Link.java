@@ -28,6 +28,11 @@ public interface Link {
     /** Returns the size of the frames that the network has not accepted yet. */
     long queuedBytes();
 
+    /** Returns {@link #queuedBytes} plus the size of a frame that is arriving. */
+    default long bufferedBytes() {
+        return queuedBytes();
+    }
+
     /** Returns whether this process is behind with opening the link. Further links would then only delay this one. */
     default boolean awaitsProcess() {
         return false;

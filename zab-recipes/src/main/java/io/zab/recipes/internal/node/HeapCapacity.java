@@ -62,7 +62,7 @@ final class HeapCapacity {
         return Math.min(process.host().heapBytes(), Budget.BYTES_MAX);
     }
 
-    private long estimate() {
+    long estimate() {
         return Math.max(heap() / 8, (heap() - BASE_BYTES) / 4 * 3);
     }
 

@@ -100,6 +100,11 @@ public final class HeapMonitor implements StateListener {
         return Math.max(bytes / STORE_STEPS, bytes - footprint);
     }
 
+    /** Returns the part of the heap's capacity that the state and the store do not use. It may be negative. */
+    public long freeBytes() {
+        return Math.max(capacity.estimate(), capacity.bytes()) - footprint - storeBytes.getAsLong();
+    }
+
     /** Returns whether the heap can hold a full snapshot beside the current state. */
     boolean holdsTwoStates() {
         return footprint < capacity.bytes() / 8

@@ -28,6 +28,7 @@ public final class RecipeNode {
     private final HeapMonitor heap;
     private final LeaderDuties leader;
     private final ShadowedNames names;
+    private long applyBeganAt;
 
     public RecipeNode(RecipeHost host) {
         process = new RecipeProcess(host, views);
@@ -93,6 +94,11 @@ public final class RecipeNode {
         return leader.isLeading();
     }
 
+    /** Returns the time that the current record has taken so far. */
+    public long applyNanos() {
+        return process.scheduler().now() - applyBeganAt;
+    }
+
     public Answer answer(Query query) {
         process.assertLocked();
         return views.answer(query);
@@ -102,6 +108,7 @@ public final class RecipeNode {
 
     public Object apply(byte[] record, Transaction transaction) {
         synchronized (process) {
+            applyBeganAt = process.scheduler().now();
             Object result = state.apply(record, transaction);
             leader.afterChange(false);
             process.afterRecord();

@@ -14,7 +14,7 @@ public final class Conflicts {
     private Conflicts() {}
 
     /**
-     * Describes a conflict or a refused job or consumer, which should halt this node's rollout. A job that the node has lost while it ran does not count,
+     * Describes a conflict or a refused job, consumer or watch, which should halt this node's rollout. A job that the node has lost while it ran does not count,
      * because all instances would leave service at once.
      */
     public static Optional<String> find(Coordination zab) {
@@ -22,6 +22,9 @@ public final class Conflicts {
         return Optional.ofNullable(checkNamespace(engine.process()).refusal())
                 .or(() -> engine.process().callLocked(engine.jobs()::conflictSinceStart))
                 .map(Refusal::message)
+                .or(() -> engine.process()
+                        .callLocked(() ->
+                                Optional.ofNullable(engine.process().views().describeSuspendedSubscriptions())))
                 .or(() -> engine.process()
                         .callLocked(() -> engine.backgroundWork()
                                 .flatMap(work -> Optional.ofNullable(work.refusal()).stream())

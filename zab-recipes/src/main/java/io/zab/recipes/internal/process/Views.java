@@ -75,7 +75,13 @@ public interface Views {
 
     default void unfollow(Query.Named query, Runnable listener) {}
 
+    /** While a server has no memory for the subscription, the answer may be a refusal with the cause {@code LIMIT}. */
     Answer followed(Query.Named query);
+
+    /** Returns why some of a client's subscriptions get no changes; null if all do. */
+    default @Nullable String describeSuspendedSubscriptions() {
+        return null;
+    }
 
     /** Returns the locks and elections that the last record changed. A client's subscriptions report that instead. */
     default Collection<String> changedLocks() {

@@ -76,7 +76,7 @@ final class Mirror implements Views {
 
     void update(Frame.Update update, List<View> changed) {
         zxid = update.previous();
-        update.prefixes().forEach(host.reads::notifyListeners);
+        update.prefixes().forEach(host.followed::notifyListeners);
         changed.forEach(this::install);
         zxid = update.zxid();
         publish();
@@ -222,17 +222,22 @@ final class Mirror implements Views {
 
     @Override
     public void follow(Query.Named query, Runnable listener) {
-        host.reads.follow(query, listener);
+        host.followed.follow(query, listener);
     }
 
     @Override
     public void unfollow(Query.Named query, Runnable listener) {
-        host.reads.unfollow(query, listener);
+        host.followed.unfollow(query, listener);
     }
 
     @Override
     public Answer followed(Query.Named query) {
-        return host.reads.followed(query);
+        return host.followed.answerTo(query);
+    }
+
+    @Override
+    public @Nullable String describeSuspendedSubscriptions() {
+        return host.followed.describeSuspended();
     }
 
     @Override
@@ -257,7 +262,7 @@ final class Mirror implements Views {
 
     @Override
     public KeyReads keys() {
-        return new RemoteKeyReads(host.process());
+        return new RemoteKeyReads(host);
     }
 
     @Override

@@ -3,10 +3,7 @@ package io.zab.recipes.internal.remote;
 import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.Zxid;
-import io.zab.recipes.Coordination;
-import io.zab.recipes.Limits;
 import io.zab.recipes.internal.format.Answer;
-import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Frame;
 import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Query;
@@ -15,42 +12,33 @@ import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.process.RecipeHost;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** A client's barriers, queries and subscriptions. They change nothing, so each new connection gets them again. */
+/** A client's barriers and queries. They change nothing, so each new connection gets them again. */
 final class Reads {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
-    private static final class Subscription {
-        final Frame.Subscribe frame;
-        final Set<Runnable> listeners = new LinkedHashSet<>();
-        Answer answer = Answer.NONE;
-
-        Subscription(Frame.Subscribe frame) {
-            this.frame = frame;
-        }
-    }
-
     private final RemoteHost host;
     private final TreeMap<Long, Request> barriers = new TreeMap<>();
     private final TreeMap<Long, Request> unsent = new TreeMap<>();
     private final Map<Long, Request> sent = new TreeMap<>();
-    private final Map<Query, Subscription> byQuery = new LinkedHashMap<>();
-    private final Map<Long, Subscription> byNumber = new TreeMap<>();
-    private List<View> parts = new ArrayList<>();
+    private final Map<Long, List<View>> pages = new TreeMap<>();
+
+    /** It shrinks when the server declines a query, and grows with each answer. */
+    private int window = Frame.QUERIES_MAX;
+
+    private String declineCause = "";
     private long lastNumber;
     private int unconfirmedBytes;
 
     Reads(RemoteHost host) {
         this.host = host;
+    }
+
+    /** Subscriptions share the numbers of queries. */
+    long nextNumber() {
+        return ++lastNumber;
     }
 
     void barrier(Duration deadline, RecipeHost.Completion completion) {
@@ -68,7 +56,7 @@ final class Reads {
         }
     }
 
-    private static RuntimeException tooLong(int limit) {
+    static RuntimeException tooLong(int limit) {
         return Refusal.limit("the names in the request have more than " + limit + " bytes. Use fewer or shorter ones")
                 .toException();
     }
@@ -81,59 +69,15 @@ final class Reads {
         waiting.put(number, request);
         request.expireAfter(host.process().scheduler(), deadline, () -> {
             waiting.remove(number);
-            return host.deadlinePassed(deadline);
+            return host.deadlinePassed(deadline, window < Frame.QUERIES_MAX ? declineCause : null);
         });
     }
 
     private void pump() {
-        while (host.uplink.isAttached() && !unsent.isEmpty() && sent.size() < Frame.QUERIES_MAX) {
+        while (host.uplink.isAttached() && !unsent.isEmpty() && sent.size() < window) {
             Map.Entry<Long, Request> next = Objects.requireNonNull(unsent.pollFirstEntry());
             sent.put(next.getKey(), next.getValue());
             host.uplink.send(next.getValue().bytes);
-        }
-    }
-
-    // ---- Subscriptions
-
-    void follow(Query.Named query, Runnable listener) {
-        byQuery.computeIfAbsent(query, any -> subscribe(query)).listeners.add(listener);
-    }
-
-    private Subscription subscribe(Query.Named query) {
-        Subscription added = new Subscription(new Frame.Subscribe(++lastNumber, query));
-        byte[] frame = Frames.encode(added.frame);
-        if (frame.length > Frame.SUBSCRIPTION_BYTES_MAX) {
-            throw tooLong(Limits.NAME_BYTES);
-        }
-        if (byNumber.size() >= Frame.SUBSCRIPTIONS_MAX) {
-            throw Refusal.limit(
-                            "this client follows " + Frame.SUBSCRIPTIONS_MAX
-                                    + " settings, prefixes, elections and latches, which is the limit. Watch a common prefix instead")
-                    .toException();
-        }
-        byNumber.put(lastNumber, added);
-        host.uplink.send(frame);
-        return added;
-    }
-
-    void unfollow(Query.Named query, Runnable listener) {
-        Subscription known = byQuery.get(query);
-        if (known != null && known.listeners.remove(listener) && known.listeners.isEmpty()) {
-            byQuery.remove(query);
-            byNumber.remove(known.frame.number());
-            host.uplink.send(new Frame.Unsubscribe(known.frame.number()));
-        }
-    }
-
-    Answer followed(Query.Named query) {
-        Subscription known = byQuery.get(query);
-        return known == null ? Answer.NONE : known.answer;
-    }
-
-    void notifyListeners(long subscription) {
-        Subscription known = byNumber.get(subscription);
-        if (known != null) {
-            List.copyOf(known.listeners).forEach(Runnable::run);
         }
     }
 
@@ -151,35 +95,50 @@ final class Reads {
             host.uplink.send(new Frame.Received(unconfirmedBytes));
             unconfirmedBytes = 0;
         }
+        if (!sent.containsKey(frame.number()) && !host.followed.has(frame.number())) {
+            return;
+        }
+        List<View> parts = pages.computeIfAbsent(frame.number(), any -> new ArrayList<>());
         parts.addAll(frame.parts());
         if (!frame.last()) {
             return;
         }
-        Answer answer = new Answer(parts);
-        parts = new ArrayList<>();
+        discardPages(frame.number());
         Request query = sent.remove(frame.number());
-        Subscription subscription = byNumber.get(frame.number());
         if (query != null) {
-            query.complete(answer, null);
+            window = Math.min(Frame.QUERIES_MAX, window + 1);
+            query.complete(new Answer(parts), null);
             pump();
-        } else if (subscription != null) {
-            Refusal refusal = answer.refusal();
-            if (refusal != null && subscription.answer.refusal() == null) {
-                LOG.error(
-                        "Cannot follow {}: {}",
-                        Checks.quote(subscription.frame.query().name()),
-                        refusal.message());
-            }
-            subscription.answer = answer;
-            notifyListeners(frame.number());
+        } else {
+            host.followed.onAnswer(frame.number(), new Answer(parts));
         }
+    }
+
+    void discardPages(long number) {
+        pages.remove(number);
+    }
+
+    void onDeclined(Frame.Declined frame) {
+        declineCause = frame.cause().isEmpty() ? declineCause : frame.cause();
+        discardPages(frame.number());
+        Request query = sent.remove(frame.number());
+        if (query == null) {
+            host.followed.onDeclined(frame.number(), declineCause);
+            return;
+        }
+        if (!query.isDone()) {
+            unsent.put(frame.number(), query);
+        }
+        window = Math.max(1, sent.size());
+        pump();
     }
 
     /** The subscriptions go first, so that no change between an answer and its subscription is missed. */
     void resume() {
-        parts = new ArrayList<>();
+        pages.clear();
         unconfirmedBytes = 0;
-        byNumber.values().forEach(subscription -> host.uplink.send(subscription.frame));
+        window = Frame.QUERIES_MAX;
+        host.followed.resume();
         host.uplink.sendBarrier(lastNumber);
         sent.values().removeIf(Request::isDone);
         unsent.putAll(sent);

@@ -53,6 +53,7 @@ public final class RemoteHost implements RecipeHost {
     final Mirror mirror = new Mirror(this);
     final Commands commands = new Commands(this);
     final Reads reads = new Reads(this);
+    final Followed followed = new Followed(this);
     final TokenReader tokens;
     final Uplink uplink;
 
@@ -211,8 +212,13 @@ public final class RemoteHost implements RecipeHost {
     }
 
     DeadlinePassedException deadlinePassed(Duration deadline) {
-        return new DeadlinePassedException(
-                "Not applied within " + deadline.toMillis() + " ms. Cause: " + uplink.problem());
+        return deadlinePassed(deadline, null);
+    }
+
+    /** @param slowedBy why the server slows this client down, if that is known */
+    DeadlinePassedException deadlinePassed(Duration deadline, @Nullable String slowedBy) {
+        String cause = slowedBy != null && uplink.isAnswering() ? slowedBy : uplink.problem();
+        return new DeadlinePassedException("Not applied within " + deadline.toMillis() + " ms. Cause: " + cause);
     }
 
     /** It needs no timer, which a closed client does not have. */

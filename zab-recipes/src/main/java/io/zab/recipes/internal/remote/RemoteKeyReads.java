@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration store through a client's server. */
 final class RemoteKeyReads implements KeyReads {
+    private final RemoteHost host;
     private final RecipeProcess process;
     private final SettingSubscriptions subscriptions;
 
-    RemoteKeyReads(RecipeProcess process) {
-        this.process = process;
+    RemoteKeyReads(RemoteHost host) {
+        this.host = host;
+        this.process = host.process();
         this.subscriptions = new SettingSubscriptions(process.views());
     }
 
@@ -94,10 +96,12 @@ final class RemoteKeyReads implements KeyReads {
         return null;
     }
 
+    /** It has no deadline, because a large reset that was asked for again would only take longer. */
     @Override
     public void fetchTurn(Query.Changes query, RecipeHost.Completion completion) {
-        process.views()
-                .fetch(query, RecipeProcess.onAnswer(completion, answer -> completion.complete(turnIn(answer), null)));
+        var onAnswer = RecipeProcess.onAnswer(completion, answer -> completion.complete(turnIn(answer), null));
+        host.followed.whenActive(
+                new Query.Prefix(query.name()), () -> host.reads.ask(query, false, RecipeHost.NEVER, onAnswer));
     }
 
     private static Object turnIn(Answer answer) {

@@ -299,6 +299,8 @@ final class Uplink implements ServerLink.Owner {
         } else if (frame instanceof Frame.Answered answered) {
             host.mirror.advanceTo(answered.zxid());
             host.reads.onAnswered(answered, bytes);
+        } else if (frame instanceof Frame.Declined declined) {
+            host.reads.onDeclined(declined);
         } else if (frame instanceof Frame.Passed passed) {
             onServed();
             host.setLimits(passed.payloadBytesMax(), passed.commandWindowBytes());

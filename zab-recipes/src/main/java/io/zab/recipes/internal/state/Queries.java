@@ -22,7 +22,7 @@ public final class Queries {
         this.state = parts.state();
     }
 
-    /** Returns {@link Answer#NONE} for a query whose answer is not in the state. */
+    /** Returns {@link Answer#NONE} for a query whose answer is not in the state, or is a stream of {@link ConfigViews}. */
     public Answer answer(Query query) {
         if (query instanceof Query.Holders ask) {
             return ifNameFits(
@@ -51,10 +51,6 @@ public final class Queries {
             return conflict == null ? Answer.of(0) : Answer.refused(conflict);
         } else if (query instanceof Query.Versions ask) {
             return ConfigViews.versions(parts.config(), ask);
-        } else if (query instanceof Query.Entries ask) {
-            return ConfigViews.entries(parts.config(), ask);
-        } else if (query instanceof Query.Changes ask) {
-            return ConfigViews.changes(parts.config(), ask);
         }
         return aboutQueues(query);
     }

@@ -10,8 +10,6 @@ import io.zab.OverloadedException;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.format.Query;
-import io.zab.recipes.internal.node.gateway.ClientInfo;
 import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -64,14 +62,14 @@ class ClientLoadTest {
     @Test
     void writesBeyondATokensMemoryAreRejectedAndANeighboursPass() {
         ScriptedClient neighbour = cluster.connect(3, "any");
-        var writes = writeToStalledServer(22, 1, 250_000);
+        var writes = writeToStalledServer(9, 1, 250_000);
         var other = neighbour.zab.config().put("k", new byte[100_000]);
         cluster.run();
         cluster.node(3).stalled = false;
         assertThat(cluster.await(other)).isPositive();
         assertThat(writes)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
-                .hasSize(3)
+                .hasSize(2)
                 .allSatisfy(write -> assertThat(
                                 write.handle((result, failure) -> failure).join())
                         .isInstanceOf(OverloadedException.class));
@@ -101,26 +99,6 @@ class ClientLoadTest {
         assertThat(write).isNotDone();
         host.close();
         assertThatThrownBy(() -> cluster.await(write.get())).hasCauseInstanceOf(NodeClosedException.class);
-    }
-
-    private ScriptedClient subscriber(String token, int elections) {
-        ScriptedClient client = cluster.connect(3, token);
-        for (int i = 0; i < elections; i++) {
-            client.host.reads.follow(new Query.LeaderOf("shop:" + "x".repeat(500) + i), () -> {});
-        }
-        cluster.run();
-        return client;
-    }
-
-    @Test
-    void subscriptionsBeyondATokensMemoryCloseOnlyThatConnection() {
-        subscriber("shop", 700);
-        assertThat(subscriber("shop", 700).wire.down().isClosed()).isTrue();
-        subscriber("shop", 100);
-        subscriber("any", 500);
-        assertThat(cluster.node(3).gateway().clients())
-                .extracting(ClientInfo::subscriptions)
-                .containsExactly(700, 100, 500);
     }
 
     @Test

@@ -161,19 +161,13 @@ public final class FrameSocket {
     public void close(String reason) {
         if (closing == null) {
             closing = reason;
+            incoming = null; // The event loop may read from hundreds of sockets before it runs the task.
             execute(() -> {
                 flush();
                 outbox.clear();
-                incoming = null;
                 closeAtOnce(channel);
             });
         }
-    }
-
-    /** Closes a connection in the call that delivers its first frame, and tells the client that the server is full. */
-    public void closeAsFull() {
-        var unused = channel.writeAndFlush(Greeting.of(Greeting.FULL));
-        close("the server is full");
     }
 
     private void execute(Runnable task) {

@@ -11,7 +11,7 @@ final class Greeting {
     /** The server accepts frames now. */
     static final int READY = 0x7A616202;
 
-    /** Follows the first frame if the server has no capacity. No frame is this long. */
+    /** Follows the first frame if a server of zab 0.5.0 has no capacity. No frame is this long. */
     static final int FULL = 0x7A616203;
 
     /** The answer of a TLS port to a plaintext client. */

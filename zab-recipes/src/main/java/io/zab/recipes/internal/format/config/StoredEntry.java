@@ -5,7 +5,6 @@ import io.zab.PeerId;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Peers;
-import io.zab.recipes.internal.format.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -27,10 +26,6 @@ public final class StoredEntry implements Entry {
         this.onDecode = onDecode;
         this.key = key;
         this.version = version;
-    }
-
-    public View.KeyVersion view() {
-        return new View.KeyVersion(key, version);
     }
 
     public StoredEntry withKey(String other) {

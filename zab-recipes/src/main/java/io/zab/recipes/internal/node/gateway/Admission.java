@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes the clients' commands, and keeps them from using up the node's capacity. Tokens take turns, and so do the
@@ -32,22 +31,51 @@ public final class Admission {
     /** The limit of both the urgent and the control lane, so that the node's own ticks and sessions still pass. */
     private static final int CONTROL_MAX = MountHost.CONTROL_PERMITS / 8;
 
+    /** A token's proposals in flight may take about this long to apply, because all other records wait behind them. */
+    private static final long APPLY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A record's time counts at most this much, because it may include a pause of the process. */
+    private static final long SAMPLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The objects of a waiting command. */
+    private static final int PROPOSAL_BYTES = 128;
+
     record Proposal(byte[] record, MountHost.Lane lane, RecipeHost.Completion completion) {
-        /** Bulk writes must not shut out claims and releases, so small ones are free. */
         int charge() {
-            return lane != MountHost.Lane.DIRECT && record.length <= Frames.UNIT_BYTES / 4 ? 0 : record.length;
+            return PROPOSAL_BYTES + record.length;
+        }
+
+        /** Bulk writes must not shut out claims and releases, so small ones always pass. */
+        boolean mayBeRefused() {
+            return lane == MountHost.Lane.DIRECT || record.length > Frames.UNIT_BYTES / 4;
         }
     }
 
-    private static final class Share {
-        final Set<Inlet> waiting = new LinkedHashSet<>();
-        int connections;
-        int weight;
+    /** The proposals of one token. */
+    static final class Share {
+        private final Set<Inlet> waiting = new LinkedHashSet<>();
+        private int weight;
+        private int inFlight;
+        private long meanApplyNanos;
+        private long bytes;
+
+        /** The node copies each proposal, so a small account also limits the bytes in flight. */
+        private long bytesMax;
+
+        boolean isIdle() {
+            return inFlight == 0;
+        }
+
+        void onApplied(long nanos) {
+            meanApplyNanos += (Math.min(nanos, SAMPLE_NANOS_MAX) - meanApplyNanos) / 32;
+        }
+
+        private boolean mayPropose() {
+            return weight < WEIGHT_PER_TOKEN_MAX && bytes <= bytesMax && inFlight * meanApplyNanos < APPLY_NANOS_MAX;
+        }
     }
 
     private final RecipeProcess process;
-    private final SharedMemory queuedMemory;
-    private final Map<Rights, Share> shares = new LinkedHashMap<>();
     private final Set<Share> turns = new LinkedHashSet<>();
     private final Map<Object, Proposal> urgent = new LinkedHashMap<>();
     private final List<Object> urgentInFlight = new ArrayList<>();
@@ -56,58 +84,44 @@ public final class Admission {
 
     Admission(RecipeProcess process) {
         this.process = process;
-        this.queuedMemory = new SharedMemory(process.host().heapBytes() / 8);
-    }
-
-    /** Returns null if the token has all the connections that it may have. */
-    @Nullable
-    Inlet open(Rights rights) {
-        Share share = shares.computeIfAbsent(rights, any -> new Share());
-        if (share.connections >= rights.connectionsMax()) {
-            return null;
-        }
-        share.connections++;
-        return new Inlet(rights, share);
     }
 
     /** The commands of one connection. */
     final class Inlet {
-        private final Rights rights;
+        private final Connection connection;
+        private final Account account;
         private final Share share;
         private final Deque<Proposal> queued = new ArrayDeque<>();
 
-        private Inlet(Rights rights, Share share) {
-            this.rights = rights;
-            this.share = share;
+        Inlet(Connection connection, Account account) {
+            this.connection = connection;
+            this.account = account;
+            this.share = account.proposals;
         }
 
-        /** Returns a window with which all of the token's connections together fill half of its memory. */
+        /** Returns a window with which all of the token's connections together stay well within its account. */
         int windowBytes() {
-            long even = queuedMemory.limitPerToken() / 2 / share.connections;
+            long even = account.requestLimit() / 4 / Math.max(1, account.connections.size());
             return (int) Math.max(Frames.UNIT_BYTES, Math.min(Frame.COMMAND_WINDOW_BYTES, even));
         }
 
+        /** One command of a token may always wait, however small its account is. */
         void add(Proposal proposal) {
-            if (!queuedMemory.tryReserve(rights, proposal.charge())) {
-                proposal.completion()
-                        .complete(
-                                null,
-                                new OverloadedException(
-                                        "Not applied: the pending writes of this token's clients fill its share of the server's heap. Back off and retry"));
+            if (proposal.mayBeRefused() && !share.waiting.isEmpty() && !account.fitsRequests(proposal.charge())) {
+                String cause = account.explainRefusal("pending writes", "Back off and retry");
+                proposal.completion().complete(null, new OverloadedException("Not applied: " + cause));
                 return;
             }
+            connection.chargeRequests(proposal.charge());
+            share.bytesMax = account.requestLimit() / 2;
             queued.add(proposal);
             share.waiting.add(this);
             pump(share);
         }
 
         void close() {
-            queued.forEach(proposal -> queuedMemory.release(rights, proposal.charge()));
             queued.clear();
             share.waiting.remove(this);
-            if (--share.connections == 0) {
-                shares.values().removeIf(each -> each.connections == 0 && each.weight == 0);
-            }
         }
     }
 
@@ -115,10 +129,10 @@ public final class Admission {
         turns.add(changed);
         while (weight < WEIGHT_MAX && !turns.isEmpty()) {
             Share share = takeFirst(turns);
-            if (!share.waiting.isEmpty() && share.weight < WEIGHT_PER_TOKEN_MAX) {
+            if (!share.waiting.isEmpty() && share.mayPropose()) {
                 Inlet inlet = takeFirst(share.waiting);
                 Proposal next = inlet.queued.remove();
-                queuedMemory.release(inlet.rights, next.charge());
+                inlet.connection.chargeRequests(-next.charge());
                 propose(share, next);
                 if (!inlet.queued.isEmpty()) {
                     share.waiting.add(inlet);
@@ -128,7 +142,7 @@ public final class Admission {
         }
     }
 
-    private static <T> T takeFirst(Set<T> set) {
+    static <T> T takeFirst(Set<T> set) {
         T first = set.iterator().next();
         set.remove(first);
         return first;
@@ -141,10 +155,14 @@ public final class Admission {
         int control = lane == MountHost.Lane.CONTROL ? 1 : 0;
         weight += taken;
         share.weight += taken;
+        share.inFlight++;
+        share.bytes += proposal.record().length;
         controlInFlight += control;
         process.host().propose(proposal.record(), lane, RecipeHost.NEVER, (result, failure) -> {
             weight -= taken;
             share.weight -= taken;
+            share.inFlight--;
+            share.bytes -= proposal.record().length;
             controlInFlight -= control;
             proposal.completion().complete(result, failure);
             pump(share);

@@ -6,149 +6,91 @@ import io.zab.recipes.internal.format.Frames;
 import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
-import io.zab.recipes.internal.process.Scheduler;
+import io.zab.recipes.internal.format.config.ConfigView;
+import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.node.gateway.LargeAnswer.Source;
+import io.zab.recipes.internal.state.config.ConfigViews;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the queries and subscriptions of one connection, in order and as fast as the client confirms them. A query is
- * evaluated when its turn comes, so at most one answer is kept, and the changes of a subscription are merged.
+ * Answers the queries and subscriptions of one connection, as fast as the client confirms them and its token has time. A query
+ * is evaluated when its turn comes, so the changes of a subscription are merged. Answers keep their order, except that a query's
+ * {@link LargeAnswer} waits for a permit. From protocol 2, other answers also pass between its pages.
  */
 final class Answers {
-    /** A connection whose queries have held the monitor this long pauses for a multiple of that time. */
-    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    private static final int PAUSE_FACTOR = 3;
-
-    /** The heap that a question and its index entries take beyond the size of its frame. */
-    private static final int QUESTION_BYTES = 384;
-
-    /** A query or a subscription. */
-    final class Question {
-        final long number;
-        final Query query;
-        private final boolean standing;
-        private final int charge;
-
-        Question(long number, Query query, boolean standing, int bytes) {
-            this.number = number;
-            this.query = query;
-            this.standing = standing;
-            this.charge = standing || bytes > Frame.SUBSCRIPTION_BYTES_MAX ? QUESTION_BYTES + bytes : 0;
-        }
-
-        Connection connection() {
-            return connection;
-        }
-
-        void answerSoon() {
-            due.add(this);
-            pump();
-        }
-    }
-
-    private record Sending(Question question, Iterator<? extends View> parts) {}
-
     private final Gateway gateway;
+    private final RecipeNode node;
     private final Connection connection;
-    private final Rights rights;
-    private final Scheduler scheduler;
+    private final Account account;
     private final Deque<Question> beforeBarrier = new ArrayDeque<>();
     private final Set<Question> due = new LinkedHashSet<>();
-    private final Map<Long, Question> subscriptions = new TreeMap<>();
-    private @Nullable Sending sending;
-    private long chargedBytes;
+    private final Deque<Question> awaitingPermit = new ArrayDeque<>();
+
+    /** The rest of a subscription's answer. Later queries rely on it, so nothing passes it. */
+    private @Nullable Source unfinished;
+
+    private @Nullable LargeAnswer large;
+    private boolean largeWasLast;
     private int openQueries;
     private int unconfirmedBytes;
-    private long busyNanos;
-    private long busyAt;
-    private boolean paused;
 
-    Answers(Gateway gateway, Connection connection, Rights rights) {
+    Answers(Gateway gateway, Connection connection, Account account) {
         this.gateway = gateway;
+        this.node = gateway.node;
         this.connection = connection;
-        this.rights = rights;
-        this.scheduler = gateway.process.scheduler();
+        this.account = account;
     }
 
     /** Returns false if the frame breaks the protocol. */
-    boolean handle(Frame frame, int bytes) {
-        if (frame instanceof Frame.Ask ask && bytes <= Frame.QUERY_BYTES_MAX && openQueries < Frame.QUERIES_MAX) {
-            openQueries++;
-            Question question = new Question(ask.number(), ask.query(), false, bytes);
-            if (!reserveOrClose(question)) {
-                return true;
-            }
-            if (ask.linearizable()) {
-                beforeBarrier.add(question);
-                gateway.awaitBarrier(connection);
-            } else {
-                question.answerSoon();
-            }
-        } else if (frame instanceof Frame.Subscribe subscribe && bytes <= Frame.SUBSCRIPTION_BYTES_MAX) {
-            return subscribe(subscribe, bytes);
-        } else if (frame instanceof Frame.Unsubscribe unsubscribe) {
-            Question ended = subscriptions.remove(unsubscribe.number());
-            if (ended != null) {
-                due.remove(ended);
-                release(ended.charge);
-                gateway.publisher.unsubscribe(ended);
-            }
-        } else if (frame instanceof Frame.Received received
-                && received.bytes() > 0
-                && received.bytes() <= unconfirmedBytes) {
-            unconfirmedBytes -= received.bytes();
-            pump();
-        } else {
+    boolean ask(Frame.Ask ask, int frameBytes) {
+        if (frameBytes > Frame.QUERY_BYTES_MAX || openQueries >= Frame.QUERIES_MAX) {
             return false;
         }
-        return true;
-    }
-
-    private boolean subscribe(Frame.Subscribe frame, int bytes) {
-        Question question = new Question(frame.number(), frame.query(), true, bytes);
-        if (!Publisher.canFollow(frame.query())
-                || subscriptions.size() >= Frame.SUBSCRIPTIONS_MAX
-                || subscriptions.putIfAbsent(frame.number(), question) != null) {
-            return false;
-        }
-        if (!reserveOrClose(question)) {
+        Question question = new Question(connection, ask.number(), ask.query(), false, frameBytes);
+        // A connection may always have one query, so that it makes progress.
+        if (openQueries > 0 && connection.protocol() >= 2 && !account.fitsRequests(question.charge)) {
+            connection.decline(question, account.explainRefusal("pending reads", "Read less at once"));
             return true;
         }
-        if (rights.checkName(frame.query().name()) == null) {
-            gateway.publisher.subscribe(question);
+        openQueries++;
+        connection.chargeRequests(question.charge);
+        if (ask.linearizable()) {
+            beforeBarrier.add(question);
+            gateway.awaitBarrier(connection);
+        } else {
+            answerSoon(question);
         }
-        question.answerSoon();
         return true;
     }
 
-    /** Refusing only the subscription would leave the client with a stale value. Another server may have the memory. */
-    private boolean reserveOrClose(Question question) {
-        if (!gateway.questionMemory.tryReserve(rights, question.charge)) {
-            connection.close(
-                    Frame.Reason.UNAVAILABLE,
-                    "the settings and watches of this token's clients fill its share of the server's heap. Watch a common prefix instead, or raise that heap");
+    /** Returns false if the frame breaks the protocol. */
+    boolean confirm(int bytes) {
+        if (bytes <= 0 || bytes > unconfirmedBytes) {
             return false;
         }
-        chargedBytes += question.charge;
+        unconfirmedBytes -= bytes;
+        account.turns.add(this);
         return true;
     }
 
-    private void release(long bytes) {
-        chargedBytes -= bytes;
-        gateway.questionMemory.release(rights, bytes);
+    void answerSoon(Question question) {
+        due.add(question);
+        account.turns.add(this);
     }
 
-    int subscriptions() {
-        return subscriptions.size();
+    /** Sends no more of a subscription's answer. */
+    void cancel(Question subscription) {
+        due.remove(subscription);
+        // A client of protocol 1 would join the rest to the next answer.
+        if (unfinished != null && unfinished.question().equals(subscription) && connection.protocol() >= 2) {
+            unfinished = null;
+        }
     }
 
     int awaitingBarrier() {
@@ -159,48 +101,137 @@ final class Answers {
         for (int i = 0; i < queries; i++) {
             due.add(beforeBarrier.remove());
         }
-        pump();
+        account.turns.add(this);
     }
 
-    private void pump() {
-        while (connection.isAttached()
-                && !paused
+    // ---- Sending
+
+    boolean canSend() {
+        return connection.isAttached()
                 && unconfirmedBytes < Frame.ANSWER_WINDOW_BYTES
-                && (sending != null || !due.isEmpty())) {
-            Sending current =
-                    sending != null ? sending : evaluate(due.iterator().next());
-            List<View> part = Frames.nextPart(current.parts());
-            boolean last = !current.parts().hasNext();
-            sending = last ? null : current;
-            openQueries -= last && !current.question().standing ? 1 : 0;
-            unconfirmedBytes += connection.send(new Frame.Answered(
-                    current.question().number, gateway.node.state().zxid(), part, last));
+                && (unfinished != null || !due.isEmpty() || account.turns.isPermitted(this));
+    }
+
+    boolean isAheadOfSocket() {
+        return connection.chargeSocket() > Frame.ANSWER_WINDOW_BYTES / 16;
+    }
+
+    void sendPage() {
+        if (unfinished != null) {
+            unfinished = send(unfinished, Frames.nextPart(unfinished.views())) ? null : unfinished;
+        } else if (account.turns.isPermitted(this)
+                && (due.isEmpty() || !largeWasLast || (large != null && connection.protocol() < 2))) {
+            Source source = large != null ? large.source : open(evaluate(nextLargeQuery()));
+            sendLarge(source, Frames.nextPart(source.views()));
+        } else {
+            largeWasLast = false;
+            begin(evaluate(Admission.takeFirst(due)));
         }
     }
 
-    private Sending evaluate(Question question) {
-        due.remove(question);
-        release(question.standing ? 0 : question.charge);
-        long began = scheduler.now();
-        Refusal denial = CommandRules.check(question.query, rights);
-        Answer answer = denial != null ? Answer.refused(denial) : gateway.node.answer(question.query);
-        long now = scheduler.now();
-        busyNanos = Math.max(0, busyNanos - (began - busyAt) / PAUSE_FACTOR) + now - began;
-        busyAt = now;
-        if (busyNanos > BUSY_NANOS) {
-            paused = true;
-            // The limit keeps a pause of this process from counting in full.
-            scheduler.after(Math.min(PAUSE_FACTOR * busyNanos, TimeUnit.SECONDS.toNanos(1)), () -> {
-                paused = false;
-                busyNanos = 0;
-                pump();
-            });
+    private void begin(Source source) {
+        List<View> page = Frames.nextPart(source.views());
+        if (source.question().standing || !source.views().hasNext()) {
+            unfinished = send(source, page) ? null : source;
+            return;
         }
-        return new Sending(question, answer.parts().iterator());
+        account.turns.requestPermit(this);
+        if (large == null && awaitingPermit.isEmpty() && account.turns.isPermitted(this)) {
+            sendLarge(open(source), page);
+        } else {
+            awaitingPermit.add(source.question());
+        }
+    }
+
+    /** A client of protocol 1 repeats a watch's query after its deadline, and then ignores the answer to the first. */
+    private Question nextLargeQuery() {
+        boolean repeated =
+                connection.protocol() < 2 && awaitingPermit.getFirst().query.equals(awaitingPermit.getLast().query);
+        return repeated ? awaitingPermit.removeLast() : awaitingPermit.removeFirst();
+    }
+
+    private Source evaluate(Question question) {
+        Query query = question.query;
+        Refusal denial = CommandRules.check(query, account.rights);
+        if (denial != null) {
+            return Source.of(question, Answer.refused(denial), () -> 0);
+        } else if (query instanceof Query.Changes changes) {
+            connection.subscriptions().onFetched(changes.name());
+            return fromStore(question, ConfigViews.changes(store(), changes));
+        } else if (query instanceof Query.Entries entries) {
+            return fromStore(question, ConfigViews.entries(store(), entries));
+        }
+        return Source.of(question, node.answer(query), LargeAnswer.retainedRows(node, query));
+    }
+
+    private ConfigView store() {
+        return node.parts().config().view();
+    }
+
+    private Source fromStore(Question question, Stream<View> views) {
+        return new Source(question, views.iterator(), 0, LargeAnswer.retainedKeys(node, store().keys()));
+    }
+
+    /** Returns whether the page was the last. */
+    private boolean send(Source source, List<View> page) {
+        boolean last = !source.views().hasNext();
+        if (last && !source.question().standing) {
+            forget(source.question());
+        }
+        unconfirmedBytes += connection.send(
+                new Frame.Answered(source.question().number, node.state().zxid(), page, last));
+        return last;
+    }
+
+    private void forget(Question query) {
+        openQueries--;
+        connection.chargeRequests(-query.charge);
+    }
+
+    // ---- The large answer
+
+    private Source open(Source source) {
+        large = new LargeAnswer(connection, source);
+        gateway.accounts.largeAnswers.add(large);
+        return source;
+    }
+
+    private void sendLarge(Source source, List<View> page) {
+        largeWasLast = true;
+        if (send(source, page)) {
+            endLarge();
+        }
+    }
+
+    private void endLarge() {
+        if (large != null) {
+            large.release();
+            gateway.accounts.largeAnswers.remove(large);
+            large = null;
+        }
+        account.turns.returnPermit(this);
+        if (!awaitingPermit.isEmpty()) {
+            account.turns.requestPermit(this);
+        }
+    }
+
+    /** Declines the query if its answer holds most of the connection's memory. Returns false if it does not, or cannot. */
+    boolean abandonLargeAnswer(String cause) {
+        if (large == null || connection.protocol() < 2 || large.bytes() < connection.requestBytes() / 2) {
+            return false;
+        }
+        Question query = large.source.question();
+        forget(query);
+        endLarge();
+        connection.decline(query, cause);
+        return true;
     }
 
     void close() {
-        release(chargedBytes);
-        subscriptions.values().forEach(gateway.publisher::unsubscribe);
+        beforeBarrier.clear();
+        due.clear();
+        unfinished = null;
+        awaitingPermit.clear();
+        endLarge();
     }
 }

@@ -61,6 +61,9 @@ final class Connection implements Gateway.Accepted {
     private int openCommands;
     private int openBytes;
     private long lastBarrier;
+    private long requestBytes;
+    private long socketBytes;
+    private String declineCause = "";
 
     Connection(Gateway gateway, Link link) {
         this.gateway = gateway;
@@ -75,22 +78,28 @@ final class Connection implements Gateway.Accepted {
         return isAuthenticated() ? caller().rights() : null;
     }
 
-    @Override
-    public boolean isStandby() {
-        return handshake.isStandby();
-    }
-
-    @Override
-    public void onAttach(Runnable action) {
-        handshake.onAttach(action);
-    }
-
     private boolean isAuthenticated() {
         return handshake.isAuthenticated();
     }
 
     private Handshake.Caller caller() {
         return handshake.caller();
+    }
+
+    int protocol() {
+        return caller().protocol();
+    }
+
+    Account account() {
+        return caller().account();
+    }
+
+    Answers answers() {
+        return caller().answers();
+    }
+
+    Subscriptions subscriptions() {
+        return caller().subscriptions();
     }
 
     boolean isAttached() {
@@ -119,6 +128,7 @@ final class Connection implements Gateway.Accepted {
                             Frame.Reason.MALFORMED,
                             "the frame " + frame.getClass().getSimpleName() + " is out of order or exceeds a limit");
                 }
+                gateway.accounts.reclaimIfDue();
             });
         } catch (IOException e) {
             process.runLocked(
@@ -137,8 +147,14 @@ final class Connection implements Gateway.Accepted {
         } else if (frame instanceof Frame.Barrier barrier) {
             lastBarrier = Math.max(lastBarrier, barrier.number());
             gateway.awaitBatchedBarrier(this);
+        } else if (frame instanceof Frame.Ask ask) {
+            return answers().ask(ask, bytes);
+        } else if (frame instanceof Frame.Subscribe subscribe) {
+            return subscriptions().add(subscribe, bytes);
+        } else if (frame instanceof Frame.Unsubscribe unsubscribe) {
+            subscriptions().remove(unsubscribe.number());
         } else {
-            return caller().answers().handle(frame, bytes);
+            return frame instanceof Frame.Received received && answers().confirm(received.bytes());
         }
         return true;
     }
@@ -278,6 +294,34 @@ final class Connection implements Gateway.Accepted {
         };
     }
 
+    // ---- The account
+
+    long requestBytes() {
+        return requestBytes;
+    }
+
+    /** A negative amount frees memory. Closing frees all of it. */
+    void chargeRequests(long bytes) {
+        if (phase != Phase.CLOSED) {
+            requestBytes += bytes;
+            account().chargeRequests(bytes);
+        }
+    }
+
+    /** Updates the charge for the socket's buffers, and returns it. */
+    long chargeSocket() {
+        long buffered = link.bufferedBytes();
+        chargeRequests(buffered - socketBytes);
+        socketBytes = buffered;
+        return buffered;
+    }
+
+    /** Thousands may be declined at once, so the cause is not repeated. */
+    void decline(Question question, String cause) {
+        send(new Frame.Declined(question.number, cause.equals(declineCause) ? "" : cause));
+        declineCause = cause;
+    }
+
     // ---- Sending and closing
 
     /** Returns the frame's size. */
@@ -377,7 +421,10 @@ final class Connection implements Gateway.Accepted {
         phase = Phase.CLOSED;
         if (isAuthenticated()) {
             caller().commands().close();
-            caller().answers().close();
+            answers().close();
+            subscriptions().close();
+            account().chargeRequests(-requestBytes);
+            gateway.accounts.remove(account(), this);
         }
         gateway.admission.cancelUrgent(this);
         gateway.forget(this);
@@ -404,6 +451,6 @@ final class Connection implements Gateway.Accepted {
                 description,
                 caller().since(),
                 claims,
-                caller().answers().subscriptions());
+                subscriptions().size());
     }
 }

@@ -13,8 +13,10 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Clients;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,18 +36,16 @@ public final class Gateway {
         /** Returns null until the client's token is accepted. */
         @Nullable
         Rights rights();
-
-        /** Returns whether the client only keeps this link for a failover. A full server closes such links first. */
-        boolean isStandby();
-
-        /** Sets what runs, under the monitor, when the client begins to use this link. */
-        void onAttach(Runnable action);
     }
 
     /** From this many connections on, a barrier for each renewal would be most of an idle server's work. */
     public static final int BATCHING_CONNECTIONS = 32;
 
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private static final long TURN_AWAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private record TurnedAway(long neededBytes, String cause) {}
 
     final RecipeNode node;
     final RecipeProcess process;
@@ -54,7 +54,7 @@ public final class Gateway {
     final Admission admission;
     final Publisher publisher;
     final LargestUser largestUser;
-    final SharedMemory questionMemory;
+    final Accounts accounts;
 
     /** What the clients know about a version that is not active. */
     Optional<Frame.Inactive> inactive = Optional.empty();
@@ -62,6 +62,7 @@ public final class Gateway {
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
     private final Set<Connection> batch = new LinkedHashSet<>();
+    private final Map<String, TurnedAway> turnedAway = new HashMap<>();
     private int version;
     private long batchDueAt;
     private boolean reading;
@@ -74,8 +75,13 @@ public final class Gateway {
      *
      * @param clusterId the same on all servers, and different after a restore; null while the node does not know it
      * @param tokens returns null for an unknown token
+     * @param connectionsMax the limit for all tokens together
      */
-    public Gateway(RecipeNode node, Supplier<@Nullable String> clusterId, Function<String, @Nullable Rights> tokens) {
+    public Gateway(
+            RecipeNode node,
+            Supplier<@Nullable String> clusterId,
+            Function<String, @Nullable Rights> tokens,
+            int connectionsMax) {
         this.node = node;
         this.process = node.process();
         this.clusterId = clusterId;
@@ -83,7 +89,7 @@ public final class Gateway {
         this.admission = new Admission(process);
         this.publisher = new Publisher(node);
         this.largestUser = new LargestUser(node);
-        this.questionMemory = new SharedMemory(process.host().heapBytes() / 4);
+        this.accounts = new Accounts(node, connectionsMax);
         process.runLocked(() -> {
             process.observe(new StateListener() {
                 @Override
@@ -92,6 +98,7 @@ public final class Gateway {
                         reportVersion();
                     }
                     publisher.afterRecord();
+                    chargeRecord();
                 }
 
                 @Override
@@ -106,6 +113,37 @@ public final class Gateway {
             });
             patrol();
         });
+    }
+
+    private void chargeRecord() {
+        Connection proposer = publisher.connectionOf(node.state().proposer());
+        if (proposer != null) {
+            proposer.account().proposals.onApplied(node.applyNanos());
+        }
+        accounts.largeAnswers.forEach(LargeAnswer::afterRecord);
+        accounts.reclaimIfDue();
+    }
+
+    /** Notes that a link's buffers have grown. The thread that receives a frame calls this before it reads more. */
+    public void onBuffered(long bytes) {
+        // A sender holds the monitor, and checks when it has finished.
+        if (accounts.onGrowth(bytes) && !Thread.holdsLock(process)) {
+            process.runLocked(accounts::reclaimIfDue);
+        }
+    }
+
+    /** Returns the number of authenticated connections, without the standby ones. */
+    public int connectionsInUse() {
+        return accounts.connectionsInUse;
+    }
+
+    /** Returns how many connections the server has closed for lack of capacity. */
+    public long evictions() {
+        return accounts.evictions.get();
+    }
+
+    public String describeHeapPlan() {
+        return accounts.plan.describe();
     }
 
     public Accepted accept(Link link) {
@@ -162,11 +200,21 @@ public final class Gateway {
         List.copyOf(connections).forEach(connection -> connection.close(Frame.Reason.UNAVAILABLE, why));
     }
 
-    void closeOneStandby(Rights rights) {
-        connections.stream()
-                .filter(each -> each.isStandby() && rights.equals(each.rights()))
-                .findFirst()
-                .ifPresent(each -> each.close(Frame.Reason.UNAVAILABLE, "another client needs the connection"));
+    /** Closes a link of protocol 1 whose subscriptions do not fit. Each new link would only repeat that. */
+    void turnAway(Connection connection, long bytes, String cause) {
+        String key = connection.key();
+        // The client may have had more subscriptions to send.
+        TurnedAway entry = new TurnedAway(2 * bytes, cause);
+        turnedAway.put(key, entry);
+        process.scheduler().after(TURN_AWAY_NANOS, () -> turnedAway.remove(key, entry));
+        connection.close(Frame.Reason.UNAVAILABLE, cause);
+    }
+
+    /** Returns why the client must not attach yet, or null. It then reports that it is not ready, or finds another server. */
+    @Nullable
+    String checkTurnedAway(Connection connection) {
+        TurnedAway entry = turnedAway.get(connection.key());
+        return entry == null || connection.account().fitsSubscriptions(entry.neededBytes()) ? null : entry.cause();
     }
 
     void forget(Connection connection) {
@@ -250,6 +298,8 @@ public final class Gateway {
         }
         long gap = 2 * process.settings().timeouts().heartbeat().toNanos();
         reportVersion();
+        accounts.reclaim();
+        accounts.resumeAnswers();
         Set<String> attaching = new TreeSet<>();
         for (Connection connection : List.copyOf(connections)) {
             connection.countSilence(gap);

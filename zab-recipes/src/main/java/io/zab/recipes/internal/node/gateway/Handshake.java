@@ -39,7 +39,17 @@ final class Handshake {
     }
 
     /** What exists once the token is accepted. */
-    record Caller(Frame.Hello hello, Rights rights, Admission.Inlet commands, Answers answers, Instant since) {
+    record Caller(
+            Frame.Hello hello,
+            Account account,
+            Admission.Inlet commands,
+            Answers answers,
+            Subscriptions subscriptions,
+            Instant since) {
+        Rights rights() {
+            return account.rights;
+        }
+
         /** Returns the protocol version in use. The server sends no frame or view of a later one. */
         int protocol() {
             return Math.min(hello.protocol(), Frame.PROTOCOL);
@@ -55,8 +65,7 @@ final class Handshake {
     private final RecipeProcess process;
     private final Connection connection;
     private volatile @Nullable Caller caller;
-    private volatile boolean standby;
-    private volatile Runnable onAttach = () -> {};
+    private boolean standby;
     private Phase phase = Phase.NEW;
     private String key = "";
 
@@ -72,14 +81,6 @@ final class Handshake {
 
     Caller caller() {
         return Objects.requireNonNull(caller);
-    }
-
-    boolean isStandby() {
-        return standby;
-    }
-
-    void onAttach(Runnable action) {
-        onAttach = action;
     }
 
     /** Returns the hash that identifies the client; empty until it attaches. */
@@ -143,22 +144,19 @@ final class Handshake {
             connection.close(Frame.Reason.REFUSED, refusal.message());
             return;
         }
-        Admission.Inlet commands = gateway.admission.open(rights);
-        if (commands == null && !hello.standby()) {
-            gateway.closeOneStandby(rights);
-            commands = gateway.admission.open(rights);
-        }
-        if (commands == null) {
-            connection.close(
-                    Frame.Reason.UNAVAILABLE,
-                    "the token has " + rights.connectionsMax() + " connections to this server, which is its limit");
+        Account account = gateway.accounts.of(rights);
+        String full = gateway.accounts.makeRoom(account, hello.standby());
+        if (full != null) {
+            connection.close(Frame.Reason.UNAVAILABLE, full);
             return;
         }
+        gateway.accounts.add(account, connection, hello.standby());
         caller = new Caller(
                 hello,
-                rights,
-                commands,
-                new Answers(gateway, connection, rights),
+                account,
+                gateway.admission.new Inlet(connection, account),
+                new Answers(gateway, connection, account),
+                new Subscriptions(gateway, connection, account),
                 Instant.ofEpochMilli(process.host().wallMillis()));
         standby = hello.standby();
         phase = Phase.AUTHENTICATED;
@@ -191,9 +189,15 @@ final class Handshake {
     private void attach(Frame.Attach attach) {
         phase = Phase.ATTACHING;
         standby = false;
-        onAttach.run();
+        gateway.accounts.remove(caller().account(), connection);
+        gateway.accounts.add(caller().account(), connection, false);
         long generation = attach.generation();
         key = hash(attach.secret() + "/" + attach.identity());
+        String shortage = gateway.checkTurnedAway(connection);
+        if (shortage != null) {
+            connection.close(Frame.Reason.UNAVAILABLE, shortage);
+            return;
+        }
         List<String> namespaces = caller().rights().namespaces();
         var command =
                 new ClientCommand.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends each attached client what a record has changed for it, before anything else can be sent. So a client that has
@@ -36,8 +37,8 @@ public final class Publisher {
     private final Views views;
     private final Map<Integer, Served> byClient = new LinkedHashMap<>();
     private final Map<Long, Connection> bySession = new LinkedHashMap<>();
-    private final PrefixIndex<Answers.Question> byName = new PrefixIndex<>();
-    private final PrefixIndex<Answers.Question> byPrefix = new PrefixIndex<>();
+    private final PrefixIndex<Question> byName = new PrefixIndex<>();
+    private final PrefixIndex<Question> byPrefix = new PrefixIndex<>();
     private long published;
 
     public Publisher(RecipeNode node) {
@@ -48,6 +49,13 @@ public final class Publisher {
 
     boolean serves(int client) {
         return byClient.containsKey(client);
+    }
+
+    /** Returns null if this server does not serve the client. */
+    @Nullable
+    Connection connectionOf(int client) {
+        Served served = byClient.get(client);
+        return served == null ? null : served.connection();
     }
 
     /** Begins to serve a client, and returns all its views. */
@@ -110,15 +118,19 @@ public final class Publisher {
                 || query instanceof Query.Remaining;
     }
 
-    void subscribe(Answers.Question question) {
-        indexOf(question).add(((Query.Named) question.query).name(), question);
+    void subscribe(Question question) {
+        indexOf(question).add(nameOf(question), question);
     }
 
-    void unsubscribe(Answers.Question question) {
-        indexOf(question).remove(((Query.Named) question.query).name(), question);
+    void unsubscribe(Question question) {
+        indexOf(question).remove(nameOf(question), question);
     }
 
-    private PrefixIndex<Answers.Question> indexOf(Answers.Question question) {
+    static String nameOf(Question subscription) {
+        return ((Query.Named) subscription.query).name();
+    }
+
+    private PrefixIndex<Question> indexOf(Question question) {
         return question.query instanceof Query.Prefix ? byPrefix : byName;
     }
 
@@ -137,8 +149,13 @@ public final class Publisher {
         collectSessions(changes);
         Set<String> prefixes = new LinkedHashSet<>();
         keys.forEach(key -> byPrefix.collectPrefixesOf(key, prefixes));
-        prefixes.forEach(prefix -> byPrefix.get(prefix)
-                .forEach(watch -> changes.apply(watch.connection()).prefixes().add(watch.number)));
+        for (String prefix : prefixes) {
+            for (Question watch : byPrefix.get(prefix)) {
+                if (watch.connection.subscriptions().needsNotice(prefix)) {
+                    changes.apply(watch.connection).prefixes().add(watch.number);
+                }
+            }
+        }
         changed.forEach((connection, its) -> connection.sendViews(
                 its.views(), part -> new Frame.Update(published, state.zxid(), part, its.prefixes())));
         published = state.zxid();
@@ -183,9 +200,10 @@ public final class Publisher {
     }
 
     private void answerAgain(String name, Class<? extends Query> type) {
-        for (Answers.Question question : List.copyOf(byName.get(name))) {
-            if (type.isInstance(question.query)) {
-                question.answerSoon();
+        for (Question question : List.copyOf(byName.get(name))) {
+            // An earlier answer may have made the server decline this subscription.
+            if (type.isInstance(question.query) && byName.get(name).contains(question)) {
+                question.connection.answers().answerSoon(question);
             }
         }
     }

@@ -171,7 +171,8 @@ final class Watches implements StateListener {
             // Waiting for a revision that the cluster has not reached would skip the changes before it.
             needsReset = needsReset || seen > checked || (store != null && store.mayHaveLost(seen));
             changedAfter = UNCHANGED;
-            proceed(!needsReset && seen == checked);
+            // A server reports further changes only after a fetch.
+            proceed(!needsReset && seen == checked && store != null);
         }
 
         void onChange() {

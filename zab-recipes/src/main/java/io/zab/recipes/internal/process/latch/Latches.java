@@ -147,6 +147,9 @@ public final class Latches implements StateListener {
                     upToDate = true;
                     giveUpAt(deadline);
                     finishIfOpen(answer);
+                    if (waitNanos > 0 && process.views().followed(query).refusal() != null) {
+                        check(); // A client's server has declined the subscription.
+                    }
                 }
             });
         }

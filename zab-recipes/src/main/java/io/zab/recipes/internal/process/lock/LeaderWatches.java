@@ -6,6 +6,7 @@ import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.election.LeaderWatch;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Query;
+import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import java.util.ArrayList;
@@ -115,7 +116,17 @@ final class LeaderWatches implements StateListener {
         }
 
         private boolean isDue() {
-            return !closed && !process.isClosed() && !starting.contains(this) && leaderToken() != delivered;
+            return !closed
+                    && !process.isClosed()
+                    && !starting.contains(this)
+                    && !isSuspended()
+                    && leaderToken() != delivered;
+        }
+
+        /** Returns whether a client's server has no memory for the watch, so that the leader is unknown. */
+        private boolean isSuspended() {
+            Refusal refusal = process.views().followed(query).refusal();
+            return refusal != null && refusal.cause() == Refusal.Cause.LIMIT;
         }
 
         private Optional<LeaderInfo> leader() {

@@ -6,11 +6,11 @@ import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.config.ConfigView;
 import io.zab.recipes.internal.format.config.KeyHistory;
-import io.zab.recipes.internal.format.config.StoredEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Answers queries from a node's store. */
 public final class ConfigViews {
@@ -36,22 +36,27 @@ public final class ConfigViews {
                         .map(version -> new View.KeyVersion(query.name(), version)));
     }
 
-    public static Answer entries(ConfigState store, Query.Entries query) {
+    /** The stream reads the entries as they are needed. */
+    public static Stream<View> entries(ConfigView view, Query.Entries query) {
         int max = Math.max(0, Math.min(query.max(), Limits.PAGE_ENTRIES));
-        return Answer.of(list(store.view(), query.name(), query.afterKey(), max));
+        return entriesAfter(view, query.name(), query.afterKey()).limit(max);
     }
 
-    private static Stream<View> list(ConfigView view, String prefix, String afterKey, int max) {
-        return view.list(prefix, afterKey, max).stream().map(entry -> ((StoredEntry) entry).view());
+    private static Stream<View> entriesAfter(ConfigView view, String prefix, String afterKey) {
+        String first = afterKey.compareTo(prefix) > 0 ? afterKey : prefix;
+        return StreamSupport.stream(view.keys().from(first).spliterator(), false)
+                .takeWhile(row -> row.key().startsWith(prefix))
+                .filter(row -> row.value().current().present() && !row.key().equals(afterKey))
+                .map(row -> new View.KeyVersion(row.key(), row.value().current()));
     }
 
-    public static Answer changes(ConfigState store, Query.Changes query) {
-        ConfigView view = store.view();
+    /** The stream of a reset reads the entries as they are needed. */
+    public static Stream<View> changes(ConfigView view, Query.Changes query) {
         long seen = query.after();
         if (query.reset() || seen < view.trimmedThrough() || seen > view.revision() || view.mayHaveLost(seen)) {
-            return Answer.of(Stream.concat(
+            return Stream.concat(
                     Stream.of(new View.WatchPosition(view.revision(), true, false)),
-                    list(view, query.name(), "", Integer.MAX_VALUE)));
+                    entriesAfter(view, query.name(), ""));
         }
         List<View> parts = new ArrayList<>();
         long bytes = 0;
@@ -68,6 +73,6 @@ public final class ConfigViews {
             }
         }
         parts.add(0, new View.WatchPosition(rows.hasNext() ? seen : view.revision(), false, rows.hasNext()));
-        return new Answer(parts);
+        return parts.stream();
     }
 }
