@@ -7,6 +7,7 @@ import io.zab.Codec;
 import io.zab.NotAppliedException;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.state.queue.MessageTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,6 +108,25 @@ class KeyChangeTest {
         assertThat(cluster.time()).isBetween(time, time.plusMillis(50));
         assertThat(delivery.id()).isEqualTo(id);
         assertThat(delivery.attempt()).isEqualTo(stage == Stage.RETRYING ? 2 : 1);
+    }
+
+    @Test
+    void rescheduledRetryKeepsItsCauseAndShowsItsNewTime() {
+        long id = offerAndReach(Stage.READY);
+        cluster.await(next().nack(DAY, "the mail server is down"));
+        Instant time = cluster.time().plusSeconds(60);
+
+        cluster.await(queue().rescheduleByKey("key", DAY.plus(DAY)));
+        cluster.await(queue().rescheduleByKey("key", time));
+
+        MessageTables tables = MessageTables.of(cluster.node(1).recipes.parts().queues());
+        assertThat(tables.cause(id)).isEqualTo("the mail server is down");
+        assertThat(tables.changeTime(id)).isEqualTo(time.toEpochMilli());
+        cluster.await(queue().cancelByKey("key"));
+        assertThat(MessageTables.of(cluster.node(1).recipes.parts().queues())
+                        .texts()
+                        .size())
+                .isZero();
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.node.console.Purge;
+import io.zab.recipes.internal.process.queue.QueueHandle;
+import io.zab.recipes.internal.process.queue.Traced;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -139,6 +141,24 @@ class TakingAheadTest {
 
     private static List<Integer> range(int from, int to) {
         return IntStream.range(from, to).boxed().toList();
+    }
+
+    @Test
+    void messageThatWasTakenAheadHasItsTraceContext() {
+        List<String> traces = new ArrayList<>();
+        for (int i = 0; i < MESSAGES; i++) {
+            var offer = ((QueueHandle<String>) queue(1)).prepareOffer("" + i, OfferOptions.defaults());
+            offer.setTrace("" + i);
+            cluster.await(offer.submit());
+            special.put(i, delivery -> traces.add(((Traced) delivery).trace()));
+        }
+        consume();
+
+        while (seen.size() < MESSAGES) {
+            step();
+        }
+
+        assertThat(traces).isEqualTo(seen.stream().map(String::valueOf).toList());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Cancels and reschedules messages by their offer keys. A part of mount version 5.
@@ -43,9 +44,12 @@ final class KeyChanges extends RecipeState<KeyChange> {
             return queues.cancel(change.queue(), id);
         }
         if (change instanceof KeyChange.DeliverAt timed) {
-            queues.timedOffers.hold(id, timed.time());
+            queues.notes.whileDelaying(id, timed.time(), () -> queues.timedOffers.hold(id, timed.time()));
+        } else if (delayNanos > 0) {
+            long due = state.leaderTimeMillis() + TimeUnit.NANOSECONDS.toMillis(delayNanos);
+            queues.notes.whileDelaying(id, due, () -> queues.requeue(id, message.attempts(), delayNanos));
         } else {
-            queues.requeue(id, message.attempts(), delayNanos);
+            queues.setStatus(id, Message.Status.READY);
         }
         return true;
     }

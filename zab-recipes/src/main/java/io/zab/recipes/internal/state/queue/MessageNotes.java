@@ -81,6 +81,19 @@ public final class MessageNotes {
         put(id, new Note(time, state.zxid(), texts.acquire(kept), SharedTexts.NONE, waiting));
     }
 
+    /** Runs a change that delays a message until a new time, and keeps the cause of its last failure. */
+    void whileDelaying(long id, long dueMillis, Runnable change) {
+        Note last = notes.get(id);
+        if (last == null || last.cause() == SharedTexts.NONE || !(last.waiting() || fits(ROW_BYTES))) {
+            change.run();
+            return;
+        }
+        texts.retain(last.cause());
+        texts.retain(last.frames());
+        change.run();
+        put(id, new Note(dueMillis, state.zxid(), last.cause(), last.frames(), true));
+    }
+
     /** Adds the stack frames to the note of the failure that the same record reported. */
     void addFrames(long id, boolean dead, String frames) {
         Note note = notes.get(id);
