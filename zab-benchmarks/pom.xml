@@ -11,11 +11,13 @@
 
   <artifactId>zab-benchmarks</artifactId>
   <name>zab-benchmarks</name>
-  <description>Measures zab beside ZooKeeper, Curator and JGroups-raft. Not published.</description>
+  <description>Measures zab beside ZooKeeper, Curator, JGroups-raft, RabbitMQ and etcd. Not published.</description>
 
   <properties>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <gson.version>2.15.0</gson.version>
+    <amqp-client.version>5.38.0</amqp-client.version>
+    <jetcd.version>0.8.6</jetcd.version>
 
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -63,6 +65,16 @@
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <version>${jgroups-raft.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.rabbitmq</groupId>
+      <artifactId>amqp-client</artifactId>
+      <version>${amqp-client.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>

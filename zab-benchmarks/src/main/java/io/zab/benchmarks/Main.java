@@ -4,6 +4,7 @@ import io.zab.benchmarks.clients.ClientsCommand;
 import io.zab.benchmarks.idle.IdleCommand;
 import io.zab.benchmarks.jobs.JobsCommand;
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.peers.PeersCommand;
 import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.support.DataDirectory;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             ReplicationCommand.class,
             ScaleCommand.class,
+            PeersCommand.class,
             JobsCommand.class,
             ZookeeperCommand.class,
             ClientsCommand.class,

@@ -11,10 +11,19 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Formats results as Markdown tables. Each figure is the median of the repetitions. */
-final class Report {
-    private final MarkdownTable speed = table("Operation", "zab", "Curator", "Ratio (range)");
+public final class Report {
+    private final MarkdownTable speed;
     private final MarkdownTable overhead = table("Operation", "Recipe", "Bare log", "Share (range)");
     private final MarkdownTable scaling = table("Operation and sizes", "Small", "Large", "Cost ratio (range)");
+
+    Report() {
+        this("Curator");
+    }
+
+    /** Creates a report that compares zab with the named system. */
+    public Report(String peer) {
+        speed = table("Operation", "zab", peer, "Ratio (range)");
+    }
 
     private static MarkdownTable table(String label, String first, String second, String ratio) {
         String figures = ", per second | p50, ms | p99, ms";
@@ -26,11 +35,19 @@ final class Report {
      * selected is empty.
      */
     void add(Comparison comparison, List<Sample> first, List<Sample> second) {
+        add(comparison.kind(), comparison.label(), first, second);
+    }
+
+    /** Adds a line that compares the rates of zab and the other system. */
+    public void add(String label, List<Sample> zab, List<Sample> peer) {
+        add(Comparison.Kind.THROUGHPUT, label, zab, peer);
+    }
+
+    private void add(Comparison.Kind kind, String label, List<Sample> first, List<Sample> second) {
         if (first.isEmpty() && second.isEmpty()) {
             return;
         }
-        Comparison.Kind kind = comparison.kind();
-        String line = String.join(" | ", comparison.label(), cells(kind, first), cells(kind, second));
+        String line = String.join(" | ", label, cells(kind, first), cells(kind, second));
         MarkdownTable table = kind.isScaling() ? scaling : kind == Comparison.Kind.OVERHEAD ? overhead : speed;
         table.add(line, first.isEmpty() || second.isEmpty() ? "-" : ratioWithRange(first, second));
     }
@@ -55,6 +72,9 @@ final class Report {
         if (samples.isEmpty()) {
             return "- | - | -";
         }
+        if (Double.isNaN(samples.get(0).p50Nanos())) {
+            return number(median(samples, Sample::rate)) + " | - | -";
+        }
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);
         if (kind == Comparison.Kind.EVENT || kind == Comparison.Kind.SCALING_EVENT) {
             // By nearest rank, the 99th percentile of up to 99 events is the slowest one.
@@ -66,7 +86,7 @@ final class Report {
                 + number(median(samples, Sample::p99Nanos) / 1e6);
     }
 
-    String markdown() {
+    public String markdown() {
         return speed.toString() + overhead + scaling;
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
@@ -23,7 +24,7 @@ public final class Servers implements AutoCloseable {
     private final List<Integer> ports = new ArrayList<>();
     private final String certificate;
 
-    Servers(Path directory, boolean tls) throws Exception {
+    public Servers(Path directory, boolean tls) throws Exception {
         certificate = tls ? createKeys(directory).toString() : "";
         String peers = ZabMember.freePeers();
         try {
@@ -54,6 +55,13 @@ public final class Servers implements AutoCloseable {
 
     private static KeyStore keys(Path directory) throws Exception {
         return KeyStore.getInstance(directory.resolve("keys.p12").toFile(), PASSWORD.toCharArray());
+    }
+
+    /** Returns the client ports, beginning with the leader's. */
+    public List<Integer> portsFromLeader() throws Exception {
+        List<Integer> rotated = new ArrayList<>(ports);
+        Collections.rotate(rotated, -jvms.indexOf(leader()));
+        return rotated;
     }
 
     Balancer newBalancer() throws IOException {

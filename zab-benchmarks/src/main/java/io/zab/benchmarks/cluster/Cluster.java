@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * Three servers in this process, with one client each. Node 0 is the one that led when the cluster started, so equal
  * node numbers place clients equally in both systems.
  */
-public interface Cluster extends AutoCloseable {
+public interface Cluster extends LockService, QueueService, AutoCloseable {
     int NODES = 3;
 
     /** Starts a cluster that keeps its data in an empty directory. */
@@ -35,20 +35,6 @@ public interface Cluster extends AutoCloseable {
 
         void onFailure(Throwable failure);
     }
-
-    /** Returns a new handle of a lock. */
-    Mutex mutex(int node, String name);
-
-    /**
-     * Opens the cluster's only queue.
-     *
-     * @param consumers how many messages may be processed at once
-     * @param consumerNodes the number of nodes, from node 0, over which the consumers are spread
-     */
-    Producer openQueue(int consumers, int consumerNodes, QueueListener listener) throws Exception;
-
-    /** Counts the messages that are still in the queue. */
-    int queueLength() throws Exception;
 
     /** Creates a configuration key. */
     void create(String key) throws Exception;

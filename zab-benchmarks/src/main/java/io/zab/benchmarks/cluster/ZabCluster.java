@@ -15,11 +15,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Three zab nodes. The recipes are called inside each node, unless it has a client. */
-public final class ZabCluster implements Cluster {
+public final class ZabCluster implements Cluster, Broker {
     private static final String QUEUE = "queue";
 
     private final List<ZabMember> members = new ArrayList<>();
@@ -48,15 +49,33 @@ public final class ZabCluster implements Cluster {
         try {
             for (int node = 0; node < NODES; node++) {
                 cluster.ports.add(ClientAccess.open(cluster.members.get(node), null));
-                cluster.clients.add(
-                        ClientAccess.connect(cluster.ports.get(node).address().getPort(), "service", ""));
-                Waits.get(cluster.recipes(node).lock("ready").acquire()).close();
+                cluster.addClient(cluster.ports.get(node).address().getPort());
             }
             return cluster;
         } catch (Exception e) {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Starts only a client for each port of servers that run elsewhere. */
+    public static ZabCluster connect(List<Integer> clientPorts) throws Exception {
+        ZabCluster cluster = new ZabCluster("");
+        try {
+            for (int node = 0; node < NODES; node++) {
+                cluster.addClient(clientPorts.get(node));
+            }
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private void addClient(int port) throws Exception {
+        Zab client = ClientAccess.connect(port, "service", "");
+        clients.add(client);
+        Waits.get(client.coordination().lock("ready").acquire()).close();
     }
 
     private static ZabCluster startWith(Path directory, UnaryOperator<ZabNodeBuilder> setup) throws Exception {
@@ -109,6 +128,16 @@ public final class ZabCluster implements Cluster {
             consume(queues.get(consumer % consumerNodes), listener);
         }
         return (node, message) -> reportFailure(queues.get(node).offer(message), listener);
+    }
+
+    @Override
+    public CompletableFuture<?> offer(byte[] message) {
+        return queue(0).offer(message);
+    }
+
+    @Override
+    public AutoCloseable consume(Consumer<byte[]> handler) {
+        return queue(0).consume(1, delivery -> handler.accept(delivery.value()));
     }
 
     private WorkQueue<byte[]> queue(int node) {

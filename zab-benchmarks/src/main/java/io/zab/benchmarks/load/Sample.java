@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
  * The result of one measurement.
  *
  * @param rate operations per second
- * @param p50Nanos the median latency
+ * @param p50Nanos the median latency, or NaN if the operations have none
  * @param p99Nanos the 99th percentile of the latency
  */
 public record Sample(double rate, double p50Nanos, double p99Nanos) {

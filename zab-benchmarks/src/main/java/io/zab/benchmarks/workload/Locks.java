@@ -1,6 +1,7 @@
 package io.zab.benchmarks.workload;
 
 import io.zab.benchmarks.cluster.Cluster;
+import io.zab.benchmarks.cluster.LockService;
 import io.zab.benchmarks.load.Load;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
@@ -20,7 +21,7 @@ public final class Locks {
     private Locks() {}
 
     /** Measures one client. It uses the nodes in turn, because a leader answers sooner than a follower. */
-    public static Sample uncontended(Cluster cluster, Timing timing) throws Exception {
+    public static Sample uncontended(LockService cluster, Timing timing) throws Exception {
         List<Cluster.Mutex> handles = IntStream.range(0, Cluster.NODES)
                 .mapToObj(node -> cluster.mutex(node, "lock"))
                 .toList();
@@ -33,7 +34,7 @@ public final class Locks {
     }
 
     /** Measures one client at a follower. */
-    public static Sample atFollower(Cluster cluster, Timing timing) throws Exception {
+    public static Sample atFollower(LockService cluster, Timing timing) throws Exception {
         Cluster.Mutex mutex = cluster.mutex(1, "lock");
         return Load.blocking(1, timing, client -> {
             mutex.lock();
@@ -42,7 +43,7 @@ public final class Locks {
     }
 
     /** Measures clients that contend for one lock. */
-    public static Sample contended(Cluster cluster, int clients, Timing timing) throws Exception {
+    public static Sample contended(LockService cluster, int clients, Timing timing) throws Exception {
         return contended(handles(cluster, clients, client -> "lock"), timing);
     }
 
@@ -64,7 +65,7 @@ public final class Locks {
     }
 
     /** Measures clients that each have their own lock. */
-    public static Sample independent(Cluster cluster, int clients, Timing timing) throws Exception {
+    public static Sample independent(LockService cluster, int clients, Timing timing) throws Exception {
         List<Cluster.Mutex> handles = handles(cluster, clients, client -> "lock-" + client);
         return Load.blocking(clients, timing, client -> {
             handles.get(client).lock();
@@ -72,7 +73,7 @@ public final class Locks {
         });
     }
 
-    private static List<Cluster.Mutex> handles(Cluster cluster, int clients, IntFunction<String> name) {
+    private static List<Cluster.Mutex> handles(LockService cluster, int clients, IntFunction<String> name) {
         return IntStream.range(0, clients)
                 .mapToObj(client -> cluster.mutex(client % Cluster.NODES, name.apply(client)))
                 .toList();

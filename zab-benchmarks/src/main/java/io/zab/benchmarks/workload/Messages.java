@@ -1,6 +1,7 @@
 package io.zab.benchmarks.workload;
 
 import io.zab.benchmarks.cluster.Cluster;
+import io.zab.benchmarks.cluster.QueueService;
 import io.zab.benchmarks.load.Load;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
@@ -26,7 +27,7 @@ public final class Messages implements Cluster.QueueListener {
     }
 
     /** Measures {@code clients} producers on all nodes, and as many consumers on {@code consumerNodes} nodes. */
-    public static Sample measure(Cluster cluster, int clients, int consumerNodes, int bytes, Timing timing)
+    public static Sample measure(QueueService cluster, int clients, int consumerNodes, int bytes, Timing timing)
             throws Exception {
         Messages messages = new Messages(bytes);
         Cluster.Producer producer = cluster.openQueue(clients, consumerNodes, messages);

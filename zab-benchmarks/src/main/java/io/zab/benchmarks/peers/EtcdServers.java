@@ -1,0 +1,50 @@
+package io.zab.benchmarks.peers;
+
+import io.zab.benchmarks.cluster.Cluster;
+import io.zab.benchmarks.cluster.Loopback;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Starts three members of etcd with its default settings. */
+final class EtcdServers {
+    static final String PROGRAM = "etcd";
+
+    private EtcdServers() {}
+
+    /** Returns the client ports. */
+    static List<Integer> start(Daemons daemons) throws Exception {
+        List<Integer> ports = Loopback.freePorts(2 * Cluster.NODES);
+        List<Integer> clientPorts = ports.subList(0, Cluster.NODES);
+        List<Integer> peerPorts = ports.subList(Cluster.NODES, ports.size());
+        String members = IntStream.range(0, Cluster.NODES)
+                .mapToObj(node -> name(node) + "=" + url(peerPorts.get(node)))
+                .collect(Collectors.joining(","));
+        for (int node = 0; node < Cluster.NODES; node++) {
+            daemons.start(
+                    name(node),
+                    Map.of(),
+                    PROGRAM,
+                    "--name=" + name(node),
+                    "--data-dir=" + name(node),
+                    "--listen-client-urls=" + url(clientPorts.get(node)),
+                    "--advertise-client-urls=" + url(clientPorts.get(node)),
+                    "--listen-peer-urls=" + url(peerPorts.get(node)),
+                    "--initial-advertise-peer-urls=" + url(peerPorts.get(node)),
+                    "--initial-cluster=" + members);
+        }
+        for (int port : clientPorts) {
+            daemons.awaitPort(port);
+        }
+        return clientPorts;
+    }
+
+    private static String name(int node) {
+        return "etcd-" + node;
+    }
+
+    static String url(int port) {
+        return "http://" + Loopback.HOST + ":" + port;
+    }
+}
