@@ -21,6 +21,7 @@ final class Balancer implements AutoCloseable {
     private final List<Integer> servers;
     private final LongAdder bytesToClients = new LongAdder();
     private final LongAdder connections = new LongAdder();
+    private volatile boolean readsFromServers = true;
 
     Balancer(List<Integer> servers) throws IOException {
         this.servers = servers;
@@ -40,6 +41,11 @@ final class Balancer implements AutoCloseable {
         return connections.sum();
     }
 
+    /** From now on, the servers still hear their clients, but their own bytes pile up. */
+    void stopReadingFromServers() {
+        readsFromServers = false;
+    }
+
     private void accept() {
         listener.accept(List.of(listener), then(client -> {
             accept();
@@ -49,24 +55,27 @@ final class Balancer implements AutoCloseable {
             server.connect(new InetSocketAddress(Loopback.HOST, port), List.of(client, server), then(connected -> {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 server.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                copy(client, server, ByteBuffer.allocate(16 << 10).flip(), new LongAdder());
-                copy(server, client, ByteBuffer.allocate(16 << 10).flip(), bytesToClients);
+                copy(client, server, ByteBuffer.allocate(16 << 10).flip(), false);
+                copy(server, client, ByteBuffer.allocate(16 << 10).flip(), true);
             }));
         }));
     }
 
-    private static void copy(
-            AsynchronousSocketChannel from, AsynchronousSocketChannel to, ByteBuffer buffer, LongAdder total) {
+    private void copy(
+            AsynchronousSocketChannel from, AsynchronousSocketChannel to, ByteBuffer buffer, boolean toClient) {
+        if (toClient && !readsFromServers) {
+            return;
+        }
         if (buffer.hasRemaining()) {
-            to.write(buffer, List.of(from, to), then(written -> copy(from, to, buffer, total)));
+            to.write(buffer, List.of(from, to), then(written -> copy(from, to, buffer, toClient)));
             return;
         }
         from.read(buffer.clear(), List.of(from, to), then((Integer count) -> {
             if (count < 0) {
                 throw new EOFException();
             }
-            total.add(count);
-            copy(from, to, buffer.flip(), total);
+            bytesToClients.add(toClient ? count : 0);
+            copy(from, to, buffer.flip(), toClient);
         }));
     }
 

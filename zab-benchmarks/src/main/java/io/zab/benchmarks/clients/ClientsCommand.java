@@ -11,6 +11,7 @@ import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.embedded.Zab;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -26,7 +28,8 @@ import picocli.CommandLine.Spec;
 /** The {@code clients} command. */
 @Command(
         name = "clients",
-        description = "Measures clients of three servers behind one TCP balancer. Fails if a hold is lost.",
+        description =
+                "Measures clients of three servers behind one TCP balancer. Fails if a hold is lost or a run is missed.",
         showDefaultValues = true,
         sortOptions = false)
 public final class ClientsCommand implements Callable<Integer> {
@@ -38,7 +41,8 @@ public final class ClientsCommand implements Callable<Integer> {
     private enum Row {
         FAILOVER,
         IDLE,
-        NEIGHBOUR
+        NEIGHBOUR,
+        ISOLATION
     }
 
     @Spec
@@ -51,7 +55,7 @@ public final class ClientsCommand implements Callable<Integer> {
     @Option(names = "--clients", description = "Clients in the rows failover and idle.")
     private int clients = 1_000;
 
-    @Option(names = "--tls", description = "Encrypt the clients' connections.")
+    @Option(names = "--tls", description = "Encrypt the clients' connections, except in the row isolation.")
     private boolean tls;
 
     @Option(names = "--warmup", description = "Seconds between the clients' start and a measurement or fault.")
@@ -59,6 +63,9 @@ public final class ClientsCommand implements Callable<Integer> {
 
     @Option(names = "--seconds", description = "Measured seconds in the rows idle and neighbour.")
     private double seconds = 10;
+
+    @Mixin
+    Isolation isolation = new Isolation();
 
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
@@ -78,10 +85,15 @@ public final class ClientsCommand implements Callable<Integer> {
         Options.positive(commandLine, "--clients", clients);
         Timing timing = new Timing(
                 Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        Duration caseTime = isolation.time(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
         for (Row row : rows) {
             runner.log(row.name(), "starting");
+            if (row == Row.ISOLATION) {
+                isolation.run(runner, data, caseTime);
+                continue;
+            }
             runner.attempt(
                     row.name(),
                     () -> data.inSubdirectory(root -> {
@@ -91,13 +103,15 @@ public final class ClientsCommand implements Callable<Integer> {
                             switch (row) {
                                 case FAILOVER -> failover(servers, balancer, holders, timing);
                                 case IDLE -> idle(servers, holders, timing);
-                                case NEIGHBOUR -> neighbour(servers, balancer, holders, timing);
+                                default -> neighbour(servers, balancer, holders, timing);
                             }
                             return true;
                         }
                     }));
         }
-        commandLine.getOut().printf("%s; %s%n%s", data.describeMachine(), tls ? "TLS" : "plaintext", table);
+        commandLine
+                .getOut()
+                .printf("%s; %s%n%s%s", data.describeMachine(), tls ? "TLS" : "plaintext", table, isolation.table());
         return runner.status();
     }
 

@@ -136,10 +136,14 @@ public final class CuratorCluster implements Cluster {
 
     @Override
     public CompletableFuture<?> put(int node, String key, byte[] value) throws Exception {
+        return put(clients.get(node), "/" + key, value);
+    }
+
+    /** Replaces the value of a node that exists. */
+    public static CompletableFuture<?> put(CuratorFramework client, String path, byte[] value) throws Exception {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        clients.get(node)
-                .setData()
-                .inBackground((client, event) -> {
+        client.setData()
+                .inBackground((same, event) -> {
                     KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
                     if (code == KeeperException.Code.OK) {
                         done.complete(true);
@@ -147,7 +151,7 @@ public final class CuratorCluster implements Cluster {
                         done.completeExceptionally(KeeperException.create(code, event.getPath()));
                     }
                 })
-                .forPath("/" + key, value);
+                .forPath(path, value);
         return done;
     }
 

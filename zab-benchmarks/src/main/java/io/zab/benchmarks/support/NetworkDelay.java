@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -45,6 +46,11 @@ public final class NetworkDelay {
             throw new ParameterException(commandLine, "--round-trip is " + millis + ". Use 0 to 200");
         }
         System.setProperty(PROPERTY, String.valueOf(Math.round(millis * 1e6 / 2)));
+    }
+
+    /** Returns the option that gives one child JVM's relays another round trip. */
+    public static String jvmOption(Duration roundTrip) {
+        return "-D" + PROPERTY + "=" + roundTrip.toNanos() / 2;
     }
 
     static long oneWayNanos() {
