@@ -7,6 +7,7 @@ import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.job.JobOptions;
@@ -14,9 +15,11 @@ import io.zab.recipes.job.Schedule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens with different namespaces share application names, but none of them locks another one out. */
 class TokenIsolationTest {
@@ -99,6 +102,46 @@ class TokenIsolationTest {
         old.zab.process().endSession();
         cluster.advance(Duration.ofSeconds(10));
         assertThat(ownerOfJob()).isEqualTo("checkout");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void namespaceAtItsQuotaGetsClaimsFromVersion5AfterAnotherHasFilledTheReserve(int version) throws IOException {
+        cluster = ScriptedCluster.atVersion(version);
+        cluster.restart(3);
+        cluster.node(3).heapBytes = 8 << 20;
+        cluster.advance(Duration.ofSeconds(5));
+        for (String namespace : List.of("prod", "staging")) {
+            cluster.await(cluster.zab(1).process().submit(null, new BudgetCommand.SetQuota(namespace, 0), any -> any));
+        }
+        Engine staging = start("staging", "orders", "staging").zab;
+        Engine prod = start("prod", "checkout", "prod").zab;
+        assertThat(locksUntilRefused(staging, "staging:" + "x".repeat(500))).isBetween(300, 500);
+
+        assertThat(List.of(
+                        prod.lock("prod:a").acquire(),
+                        prod.election("prod:b").withPayload("host").campaign(),
+                        prod.config().register("prod:c", new byte[100]).registered()))
+                .allMatch(claim -> succeeds(claim) == (version == 5));
+        cluster.node(2).catchUpBySnapshot();
+        assertThat(locksUntilRefused(prod, "prod:")).isBetween(version == 5 ? 80 : 0, version == 5 ? 100 : 0);
+        assertThat(cluster.node(2).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    /** Ends with short names, which leave no room for another lock. */
+    private int locksUntilRefused(Engine zab, String prefix) {
+        int count = 0;
+        for (String each : List.of(prefix, prefix.substring(0, prefix.indexOf(':') + 1))) {
+            while (count < 1_000 && succeeds(zab.lock(each + count).acquire())) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private boolean succeeds(CompletableFuture<?> claim) {
+        cluster.advanceUntil(claim);
+        return !claim.isCompletedExceptionally();
     }
 
     private void deploy(ScriptedClient client) {

@@ -58,6 +58,7 @@ public final class ReplicatedState {
     private final NameOrigins origins = new NameOrigins(this);
     private final Budget budget = new Budget(this);
     private NamespaceUsage usage = new NamespaceUsage();
+    private ReserveShares shares = new ReserveShares();
     private int version = 1;
 
     private long zxid;
@@ -86,13 +87,23 @@ public final class ReplicatedState {
         byCode[part.code()] = part;
         parts.add(part);
         charged.addAll(part.chargedTables());
-        part.chargedTables().forEach(table -> table.reportTo(usage::add));
+        part.chargedTables().forEach(this::account);
         parts.sort(Comparator.comparingInt(RecipeState::code));
         RecipeState<?> extension = part.extension();
         if (extension != null) {
             add(extension);
         }
         return part;
+    }
+
+    private void account(Section table) {
+        table.reportTo(reserved.contains(table) ? this::chargeReserved : usage::add);
+    }
+
+    /** Charges a namespace for a row that may use the reserve. */
+    public void chargeReserved(String name, long bytes) {
+        usage.add(name, bytes);
+        shares.add(name, bytes);
     }
 
     public Timers timers() {
@@ -284,12 +295,16 @@ public final class ReplicatedState {
      * retry timers and deliveries of a full queue can exceed the budget by more than any fixed margin.
      */
     public @Nullable Refusal checkReserve(String name, long moreBytes) {
-        return fitsReserve(moreBytes) ? null : checkMemory(name, moreBytes);
+        return fitsReserve(moreBytes) || fitsShare(name, moreBytes) ? null : checkMemory(name, moreBytes);
     }
 
-    /** Like {@link #checkReserve(String, long)}, for growth that no namespace is charged for. */
-    public @Nullable Refusal checkReserve(long moreBytes) {
-        return fitsReserve(moreBytes) ? null : checkMemory(moreBytes);
+    public ReserveShares shares() {
+        return shares;
+    }
+
+    /** Returns whether the name's namespace has so few claims that it may exceed a reserve that others have filled. */
+    public boolean fitsShare(String name, long moreBytes) {
+        return has(Feature.SEPARATE_TOKENS) && shares.admits(name, moreBytes, budget.reserve());
     }
 
     long reservedBytes() {
@@ -453,7 +468,8 @@ public final class ReplicatedState {
             version = stored;
             installs.forEach(Runnable::run);
             usage = new NamespaceUsage();
-            charged.forEach(table -> table.reportTo(usage::add));
+            shares = new ReserveShares();
+            charged.forEach(this::account);
             claimsBySession.clear();
             changedClaims.clear();
             parts.forEach(RecipeState::reindex);

@@ -153,7 +153,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             total += growth(write.getKey(), write.getValue());
             reserved = reserved && (!write.getValue().present() || usesReserve(write.getKey(), write.getValue()));
         }
-        if (reserved && state.fitsReserve(reservedBytes + total)) {
+        if (reserved && fitsReserve(total)) {
             return null;
         }
         if (writes.size() == 1) {
@@ -175,6 +175,11 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
                 - (before != null && before.current().present() ? before.charge(key) : 0);
     }
 
+    private boolean fitsReserve(long moreBytes) {
+        return state.fitsReserve(reservedBytes + moreBytes)
+                || writes.keySet().stream().allMatch(key -> state.fitsShare(key, moreBytes));
+    }
+
     private static boolean usesReserve(String key, Version version) {
         return version.present()
                 && version.value().length <= RESERVED_VALUE_BYTES
@@ -184,10 +189,12 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     private void indexReserved(String key, @Nullable KeyHistory before, KeyHistory after) {
         if (before != null && usesReserve(key, before.current())) {
             reservedBytes -= before.charge(key);
+            state.shares().add(key, -before.charge(key));
             lockKeys.remove(key);
         }
         if (usesReserve(key, after.current())) {
             reservedBytes += after.charge(key);
+            state.shares().add(key, after.charge(key));
             if (after.current().session() == 0) {
                 lockKeys.add(key);
             }

@@ -91,14 +91,14 @@ public final class LockExtension extends RecipeState<LockCommand> {
         Refusal refusal = Checks.first(
                 Checks.value(campaign.payload()),
                 state.budget().check(NamespaceUsage.namespaceOf(campaign.name()), quotaBytes, 0),
-                state.checkReserve(bytes));
+                state.fitsReserve(bytes) || state.fitsShare(campaign.name(), bytes) ? null : state.checkMemory(bytes));
         if (refusal != null) {
             return refusal;
         }
         Object result = locks.apply(new Acquire(campaign.claim(), Kind.ELECTION, campaign.name(), 1, 1, true));
         if (!(result instanceof Refusal)) {
             payloads.put(state.zxid(), campaign.payload());
-            state.usage().add(campaign.name(), charge(campaign.payload()));
+            state.chargeReserved(campaign.name(), charge(campaign.payload()));
         }
         return result;
     }
@@ -111,7 +111,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
     void onRequestEnded(LockState.Request request) {
         byte[] payload = payloads.remove(request.order());
         if (payload != null) {
-            state.usage().add(request.name(), -charge(payload));
+            state.chargeReserved(request.name(), -charge(payload));
         }
         if (revoked.remove(request.order()) != null) {
             state.timers().cancel(this, request.order());
@@ -124,7 +124,7 @@ public final class LockExtension extends RecipeState<LockCommand> {
         for (var row : locks.requests()) {
             byte[] payload = payloads.get(row.value().order());
             if (payload != null) {
-                state.usage().add(row.value().name(), charge(payload));
+                state.chargeReserved(row.value().name(), charge(payload));
             }
         }
     }
