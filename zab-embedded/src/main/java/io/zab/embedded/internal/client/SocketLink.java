@@ -44,6 +44,13 @@ record SocketLink(String address, @Nullable FrameSocket socket) implements Link 
     }
 
     @Override
+    public void abort() {
+        if (socket != null) {
+            socket.abort("this side closed the connection");
+        }
+    }
+
+    @Override
     public void close() {
         if (socket != null) {
             socket.close("this side closed the connection");

@@ -41,6 +41,11 @@ public interface Link {
     /** Sends what the network accepts at once, and ends the link. */
     void close();
 
+    /** Ends the link, and frees its buffers at once. */
+    default void abort() {
+        close();
+    }
+
     /** Returns the address of the other end. */
     String address();
 }

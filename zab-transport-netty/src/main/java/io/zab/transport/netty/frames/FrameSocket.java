@@ -32,6 +32,9 @@ public final class FrameSocket {
     private static final int WRITE_BYTES = 16_000;
     private static final int POLL_MILLIS = 20;
 
+    /** The heap that a queued frame takes beyond its bytes. */
+    private static final int FRAME_OVERHEAD_BYTES = 44;
+
     /** Receives a connection's events on its event loop. An exception closes the connection. */
     public interface Listener {
         void onFrame(byte[] frame);
@@ -53,7 +56,9 @@ public final class FrameSocket {
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private final Runnable scheduleFlush = this::scheduleFlush;
     private final AtomicLong unsent = new AtomicLong();
+    private final AtomicLong unsentFrames = new AtomicLong();
     private volatile @Nullable String closing;
+    private volatile boolean aborted;
     private volatile byte @Nullable [] incoming;
     private final AtomicInteger localSteps = new AtomicInteger();
     private volatile int frameBytesMax;
@@ -92,10 +97,12 @@ public final class FrameSocket {
         onBuffered = onGrowth;
     }
 
-    /** Returns the size of the unsent frames and of the frame that is arriving. */
+    /** Returns the heap for the unsent frames and the frame that is arriving. */
     public long bufferedBytes() {
         byte[] arriving = incoming;
-        return isOpen() ? unsent.get() + (arriving == null ? 0 : arriving.length) : 0;
+        return isOpen()
+                ? unsent.get() + unsentFrames.get() * FRAME_OVERHEAD_BYTES + (arriving == null ? 0 : arriving.length)
+                : 0;
     }
 
     /** Returns the size of the unsent frames. */
@@ -145,7 +152,8 @@ public final class FrameSocket {
     public void send(byte[] frame) {
         if (closing == null) {
             unsent.addAndGet(frame.length);
-            onBuffered.accept(frame.length);
+            unsentFrames.incrementAndGet();
+            onBuffered.accept(frame.length + FRAME_OVERHEAD_BYTES);
             outbox.add(frame);
             Wakeups.run(scheduleFlush);
         }
@@ -170,6 +178,13 @@ public final class FrameSocket {
         }
     }
 
+    /** Closes the socket, and frees the unsent frames now. A busy event loop would keep them for seconds. */
+    public void abort(String reason) {
+        aborted = true;
+        close(reason);
+        outbox.clear();
+    }
+
     private void execute(Runnable task) {
         try {
             channel.eventLoop().execute(task);
@@ -182,7 +197,7 @@ public final class FrameSocket {
     private void flush() {
         flushScheduled.set(false);
         try {
-            while (listener != null && channel.isWritable() && !outbox.isEmpty()) {
+            while (listener != null && channel.isWritable() && !outbox.isEmpty() && !aborted) {
                 var unused = channel.writeAndFlush(nextPiece(), channel.voidPromise());
             }
         } catch (RuntimeException | Error e) {
@@ -193,7 +208,8 @@ public final class FrameSocket {
     private ByteBuf nextPiece() {
         ByteBuf out = channel.alloc().ioBuffer();
         byte[] frame;
-        while (out.writerIndex() + Integer.BYTES < WRITE_BYTES && (frame = outbox.peek()) != null) {
+        // After an abort, the first frame may no longer be the one that was begun.
+        while (out.writerIndex() + Integer.BYTES < WRITE_BYTES && (frame = outbox.peek()) != null && !aborted) {
             if (sent == 0) {
                 out.writeInt(frame.length);
             }
@@ -202,7 +218,9 @@ public final class FrameSocket {
             sent += length;
             if (sent == frame.length) {
                 sent = 0;
-                unsent.addAndGet(-outbox.remove().length);
+                outbox.poll();
+                unsent.addAndGet(-frame.length);
+                unsentFrames.decrementAndGet();
             }
         }
         return out;

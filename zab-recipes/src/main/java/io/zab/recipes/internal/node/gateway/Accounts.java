@@ -154,6 +154,7 @@ final class Accounts {
             Connection fullest = largest(account.connections, Connection::requestBytes);
             String cause = account.explainRefusal("requests and unread answers", "Run fewer clients");
             if (!fullest.answers().abandonLargeAnswer(cause)) {
+                fullest.dropBuffers();
                 evict(fullest, cause);
             }
         }

@@ -316,6 +316,10 @@ final class Connection implements Gateway.Accepted {
         return buffered;
     }
 
+    void dropBuffers() {
+        link.abort();
+    }
+
     /** Thousands may be declined at once, so the cause is not repeated. */
     void decline(Question question, String cause) {
         send(new Frame.Declined(question.number, cause.equals(declineCause) ? "" : cause));
