@@ -226,7 +226,12 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         protected void refresh() {
             refusal = null;
             seenAt = Math.min(seenAt, process.views().zxid());
-            if (run == null && process.views().claim(claimId()) instanceof View.Taken taken) {
+            if (run != null) {
+                return;
+            }
+            if (!(process.views().claim(claimId()) instanceof View.Taken taken)) {
+                prefetch.onNoBacklog();
+            } else {
                 if (queue.rejectIfExhausted(taken)) {
                     takes.remove(this);
                     process.claims().forget(this);
@@ -234,7 +239,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
                     return;
                 }
                 if (taken.token() <= seenAt) {
-                    prefetch.onBacklog();
+                    prefetch.onBacklog(concurrency);
                 }
                 run = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
                 takes.remove(this);

@@ -37,6 +37,9 @@ final class Prefetch<T> {
     /** The withdrawals that have not been applied. */
     private int returning;
 
+    /** The ordinary takes in a row that did not wait. */
+    private long promptTakes;
+
     private boolean watching;
 
     Prefetch(ConsumerLoop<T> consumer, Consumers consumers, RecipeProcess process) {
@@ -53,9 +56,17 @@ final class Prefetch<T> {
         return returning > 0;
     }
 
-    /** An ordinary take has got a message without waiting, so more may be ready. */
-    void onBacklog() {
-        window = Math.max(window, 1);
+    /** An ordinary take has got a message without waiting, so more may be ready. Two rounds of all slots count as a backlog. */
+    void onBacklog(int concurrency) {
+        if (++promptTakes >= 2L * concurrency) {
+            window = Math.max(window, 1);
+        }
+    }
+
+    /** An ordinary take waits, so a take ahead would get nothing. */
+    void onNoBacklog() {
+        promptTakes = 0;
+        window = 0;
     }
 
     /** Returns how many messages the consumer should hold beyond those for its handlers. */
@@ -189,6 +200,7 @@ final class Prefetch<T> {
         @Override
         protected void onUnavailable() {
             remove(this);
+            promptTakes = 0;
             window = Math.min(window / 2, takes.size());
             consumer.advance();
         }
