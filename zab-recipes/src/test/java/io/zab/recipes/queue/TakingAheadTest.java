@@ -237,6 +237,15 @@ class TakingAheadTest {
     }
 
     @Test
+    void overloadedNodeMakesTheConsumerTakeLessAheadWithoutAPause() {
+        warmUp();
+        cluster.node(2).rejections = 4;
+
+        assertThat(handle(MESSAGES)).isLessThan(100);
+        assertThat(seen).isEqualTo(range(0, MESSAGES));
+    }
+
+    @Test
     void waitingMessagesAreReportedAsReadyAlsoAfterASnapshot() throws IOException {
         cluster.node(3).stalled = true;
         warmUp();

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.queue;
 
+import io.zab.OverloadedException;
 import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
@@ -109,8 +110,9 @@ final class Prefetch<T> {
     }
 
     private void remove(Take take) {
-        takes.remove(take);
-        consumers.countAhead(-1);
+        if (takes.remove(take)) {
+            consumers.countAhead(-1);
+        }
     }
 
     /** Gives the messages back when the first has waited too long, even if no handler ever returns. */
@@ -222,6 +224,10 @@ final class Prefetch<T> {
 
         @Override
         protected void fail(Throwable failure) {
+            if (taken == null && failure instanceof OverloadedException) {
+                onUnavailable(); // The node may still have room for fewer takes.
+                return;
+            }
             consumer.pause(failure);
             if (run != null) {
                 run.onDeliveryEnded();

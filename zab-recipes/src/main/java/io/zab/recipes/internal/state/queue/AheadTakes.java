@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  */
 public final class AheadTakes extends RecipeState<TakeAhead> {
     /** @param purged whether the message is deleted if it returns before it has begun */
-    private record Row(String queue, boolean purged) {}
+    record Row(String queue, boolean purged) {}
 
     private final QueueState queues;
     private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
