@@ -23,6 +23,7 @@ final class LeaderBatcher {
     private final PeerContext context;
     private final Followers followers;
     private final PeerSettings.Limits limits;
+    private final GroupCommit group = new GroupCommit();
     private @Nullable PeerId lastServed;
     private long uncommittedBytes;
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
@@ -36,6 +37,17 @@ final class LeaderBatcher {
     /** Whether the epoch has run out of counters. The leader then proposes nothing new and commits what it has. */
     boolean epochIsExhausted() {
         return context.history.last().counter() > limits.epochRecordsMax();
+    }
+
+    /** Whether the leader's own requests wait for more in this round. A forwarded request never waits, and takes them along. */
+    boolean waitsForGroup() {
+        for (FollowerProgress session : followers.all()) {
+            if (!session.forwarded.isEmpty()) {
+                return false;
+            }
+        }
+        context.groupDelayNanos = group.delayNanos(context.realNanos, context.submissions.waitingCount());
+        return context.groupDelayNanos > 0;
     }
 
     /** The next batch, or null if no request is waiting or batching is paused. */
@@ -63,6 +75,9 @@ final class LeaderBatcher {
         Batch batch = builder.build();
         uncommitted.addLast(batch);
         uncommittedBytes += limits.weigh(batch);
+        if (context.groupsCommits) {
+            group.onProposed(context.realNanos, batch.count(), uncommittedBytes);
+        }
         return batch;
     }
 
@@ -137,8 +152,13 @@ final class LeaderBatcher {
     }
 
     void onCommitted(Zxid zxid) {
+        int records = 0;
         while (!uncommitted.isEmpty() && !uncommitted.getFirst().last().isAfter(zxid)) {
+            records += uncommitted.getFirst().count();
             uncommittedBytes -= limits.weigh(uncommitted.removeFirst());
+        }
+        if (context.groupsCommits && records > 0) {
+            group.onCommitted(context.realNanos, records, context.submissions.waitingCount());
         }
     }
 }

@@ -102,6 +102,7 @@ public final class Peer {
 
     /** Ends a round: checks timeouts, and batches and sends queued work. */
     public void endOfInput() {
+        context.groupDelayNanos = 0;
         context.submissions.expireDeadlines();
         left = shutdown.advance(role);
         context.barriers.expireDeadlines();
@@ -213,6 +214,16 @@ public final class Peer {
     /** Returns the part of this peer that agrees on the payload limit. */
     public PayloadLimit payloadLimit() {
         return context.payloadLimit;
+    }
+
+    /** Lets requests wait briefly for others. Call it before the start, and run a round after {@link #groupDelayNanos}. */
+    public void enableGroupCommit() {
+        context.groupsCommits = true;
+    }
+
+    /** Returns how long after the start of the last round the next one is due for waiting requests, or 0. */
+    public long groupDelayNanos() {
+        return context.groupDelayNanos;
     }
 
     /** Makes this peer leave a silent leader after this time, if that is below the follower timeout. */

@@ -63,6 +63,11 @@ final class PeerContext {
 
     long leaderSilenceMaxNanos = Long.MAX_VALUE;
 
+    /** Whether a leader uses {@link GroupCommit}, and how long that may still delay the requests after this round. */
+    boolean groupsCommits;
+
+    long groupDelayNanos;
+
     /** Whether the application's state is considered wrong, so that no peer may get a snapshot of it (rule C7). */
     boolean outOfService;
 

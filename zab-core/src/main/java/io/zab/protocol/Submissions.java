@@ -85,6 +85,10 @@ final class Submissions {
         return refused;
     }
 
+    int waitingCount() {
+        return waiting.size();
+    }
+
     int unsettled() {
         return waiting.size() + numbered.size();
     }

@@ -61,6 +61,7 @@ final class ProtocolThread implements Runnable {
     public void run() {
         try {
             long now = System.nanoTime();
+            peer.enableGroupCommit();
             peer.start(now);
             effects.flush();
             status.start(now);
@@ -108,7 +109,8 @@ final class ProtocolThread implements Runnable {
         }
         boolean idle = peer.idleNanos() > 0 && mounts.isIdle() && control.isIdle();
         status.afterRound(idle || inputs.isEmpty(), now);
-        rounds.runAgainBy(now + (idle ? peer.idleNanos() : roundNanos));
+        long delay = peer.groupDelayNanos();
+        rounds.runAgainBy(now + (delay > 0 ? delay : idle ? peer.idleNanos() : roundNanos));
         return peer.isWaitingForApply() || mounts.isDelaying();
     }
 }

@@ -51,7 +51,7 @@ class LeadingTest {
     }
 
     /** The log of {@link #peer}. */
-    private static ReadResult log() {
+    static ReadResult log() {
         return new ReadResult.Batches(List.of(
                 HistoryTest.forming("0:0", "1:0", 3),
                 HistoryTest.seal("1:0", "1:1", "1:0"),

@@ -2,6 +2,7 @@ package io.zab.recipes.callers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.MetricsListener;
 import io.zab.OverloadedException;
 import io.zab.Timeouts;
 import io.zab.recipes.Coordination;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,33 @@ class BatchAfterOverflowTest {
                 submitted.complete(null);
             }
             assertThat(read).succeedsWithin(Callers.LONG);
+        }
+    }
+
+    @Test
+    void nodeDelaysTheRestOfItsFirstBatchUntilItHasAppliedTheStartAndKeepsTheOrder() throws Exception {
+        try (TestCluster<Coordination> cluster = Callers.cluster(1, Callers.LONG_LEASE)) {
+            Coordination zab = cluster.get(1);
+            zab.counter("c").addAndGet(0).join();
+            AtomicInteger delayed = new AtomicInteger();
+            cluster.node(1).addMetricsListener(new MetricsListener() {
+                @Override
+                public void onProposalDelayed() {
+                    delayed.incrementAndGet();
+                }
+            });
+            CompletableFuture<Void> submitted = new CompletableFuture<>();
+            var unused = cluster.node(1).readLocal(submitted::join);
+            List<CompletableFuture<Long>> sums;
+            try {
+                sums = IntStream.range(0, 1_000)
+                        .mapToObj(i -> zab.counter("c").addAndGet(1))
+                        .toList();
+                cluster.await("most of the batch to be delayed", () -> delayed.get() >= 700);
+            } finally {
+                submitted.complete(null);
+            }
+            assertThat(sums.stream().map(CompletableFuture::join)).isSorted().endsWith(1_000L);
         }
     }
 
