@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of the console's lists of queues, messages and consumers. */
 record QueueLists(RecipeNode node, boolean showsValues) {
-    private record Takes(int waiting, int leased) {
-        Takes plus(Takes other) {
-            return new Takes(waiting + other.waiting, leased + other.leased);
-        }
-    }
-
     Stream<Row> queues(boolean longestFirst) {
         Map<String, Set<Long>> sessions = new HashMap<>();
         for (var take : node.process().callLocked(node.parts().queues()::takers)) {
@@ -53,19 +47,22 @@ record QueueLists(RecipeNode node, boolean showsValues) {
 
     /** Lists the instances that hold a message of the queue, or wait for one. */
     Stream<Row> consumers(String queue) {
-        Map<Long, Takes> bySession = new HashMap<>();
+        Map<Long, Integer> leased =
+                node.process().callLocked(() -> node.parts().queues().leases(queue));
+        Map<Long, Integer> waiting = new HashMap<>();
         for (var take : node.process().callLocked(node.parts().queues()::takers)) {
             if (take.value().queue().equals(queue)) {
-                Takes one = take.value().message() == 0 ? new Takes(1, 0) : new Takes(0, 1);
-                bySession.merge(take.key().session(), one, Takes::plus);
+                waiting.merge(take.key().session(), take.value().message() == 0 ? 1 : 0, Integer::sum);
             }
         }
-        return bySession.entrySet().stream()
-                .map(each -> node.process().callLocked(() -> consumer(each.getKey(), each.getValue())))
+        return waiting.entrySet().stream()
+                .map(each -> node.process()
+                        .callLocked(
+                                () -> consumer(each.getKey(), leased.getOrDefault(each.getKey(), 0), each.getValue())))
                 .flatMap(row -> row);
     }
 
-    private Stream<Row> consumer(long id, Takes takes) {
+    private Stream<Row> consumer(long id, int leased, int waiting) {
         ReplicatedState state = node.state();
         Session session = state.sessions().get(id);
         if (session == null) {
@@ -86,9 +83,9 @@ record QueueLists(RecipeNode node, boolean showsValues) {
                         "state",
                         session.isSuspected() ? "suspected" : "connected",
                         "leased",
-                        takes.leased,
+                        leased,
                         "waiting",
-                        takes.waiting)));
+                        waiting)));
     }
 
     /** Lists {@code messages}, {@code retries} or {@code dead}. An id selects a message in any state of the first. */

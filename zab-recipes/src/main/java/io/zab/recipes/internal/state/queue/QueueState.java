@@ -6,7 +6,6 @@ import io.zab.recipes.internal.format.Category;
 import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.ClaimId;
-import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Kind;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.format.Message.Status;
@@ -61,6 +60,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     final MessageNotes notes;
     final Listener listener;
     private final KeysAndAttemptLimits extension;
+    private final QueueAdmission admission;
     /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues = new Table<>(
             Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Charges.ofRow(name), (name, row) -> name);
@@ -91,6 +91,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         history = new MessageHistory(state, this);
         notes = new MessageNotes(state);
         this.listener = listener;
+        admission = new QueueAdmission(state, this, takers);
         traces = state.add(new MessageTraces(state, this));
         state.add(new KeyChanges(state, this));
         state.add(new Retries(state, this));
@@ -201,17 +202,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
         if (inherits(offer.bounds())) {
             return offer(offer.with(inheritedBounds(offer.queue())), sameBounds, keyBytes);
         }
-        Refusal refusal = Checks.first(
-                state.checkName(Kind.QUEUE, offer.queue()),
-                checkBounds(offer.queue(), offer.bounds(), sameBounds),
-                Checks.value(offer.value()),
-                Checks.delay("delay", offer.delayNanos()),
-                checkCapacity(offer),
-                state.checkMemory(offer.queue(), 2 * Charges.ofRow(offer.queue()) + offer.value().length + keyBytes));
+        Refusal refusal = admission.checkOffer(offer, sameBounds, keyBytes);
         if (refusal != null) {
-            if (refusal.equals(checkCapacity(offer))) {
-                listener.onFull(offer.queue(), refusal);
-            }
             return refusal;
         }
         create(offer.queue(), offer.bounds());
@@ -233,46 +225,10 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return Objects.requireNonNullElse(queues.get(queue), Bounds.DEFAULTS);
     }
 
-    private @Nullable Refusal checkBounds(String queue, Bounds bounds, boolean sameBounds) {
-        Bounds fixed = queues.get(queue);
-        if (sameBounds && fixed != null && !fixed.equals(bounds)) {
-            return new Refusal(
-                    Refusal.Cause.OTHER_BOUNDS,
-                    Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not " + bounds.describe()
-                            + ". Use the same QueueOptions on every node");
-        }
-        return Checks.first(
-                Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),
-                Checks.range("maxBytes", bounds.maxBytes(), 1, Long.MAX_VALUE),
-                Checks.range("maxAttempts", bounds.maxAttempts(), 1, Integer.MAX_VALUE));
-    }
-
-    private @Nullable Refusal checkCapacity(QueueCommand.Offer offer) {
-        QueueIndex index = indexes.get(offer.queue());
-        int count = index == null ? 0 : index.messages();
-        long bytes = index == null ? 0 : index.bytes();
-        return count < offer.bounds().maxMessages()
-                        && bytes + offer.value().length <= offer.bounds().maxBytes()
-                ? null
-                : Refusal.limit(Kind.QUEUE.named(offer.queue()) + " is full: it holds " + count + " of "
-                        + offer.bounds().maxMessages()
-                        + " messages and " + bytes + " of " + offer.bounds().maxBytes()
-                        + " bytes, and this message has "
-                        + offer.value().length + " bytes. Wait for the consumers, or discard dead letters");
-    }
-
     Object take(QueueCommand.Take take, boolean sameBounds) {
         QueueIndex index = indexes.get(take.queue());
         boolean available = index != null && attempts.admits(take.claim(), take.queue(), index);
-        // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
-        // memory.
-        boolean needsMemory = take.queues()
-                && (index == null || index.messages() == 0 || !(available || state.mayExceedBudget(take.claim())));
-        needsMemory |= (available || take.queues()) && exceedsReserve(take, index);
-        Refusal refusal = Checks.first(
-                state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
-                checkBounds(take.queue(), take.bounds(), sameBounds),
-                Checks.lease(take.leaseNanos()));
+        Refusal refusal = admission.checkTake(take, sameBounds, available);
         if (refusal != null) {
             return refusal;
         }
@@ -292,18 +248,6 @@ public final class QueueState extends RecipeState<QueueCommand> {
         state.registerClaim(take.claim(), this);
         changed.add(take.queue());
         return true;
-    }
-
-    /**
-     * Returns whether the takes have used their share of the reserve. A session may still hold one message of each queue, and
-     * one take may wait for it, so every queue drains.
-     */
-    private boolean exceedsReserve(QueueCommand.Take take, @Nullable QueueIndex index) {
-        long session = take.claim().session();
-        return state.has(Feature.BOUNDED_DELIVERIES)
-                && takers.bytes() > state.budget().reserve() / 2
-                && index != null
-                && (index.leases.containsKey(session) || (!index.hasReady() && !index.waiters.isEmpty()));
     }
 
     boolean cancel(String queue, long id) {
