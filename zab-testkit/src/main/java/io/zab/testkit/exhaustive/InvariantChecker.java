@@ -12,7 +12,7 @@ final class InvariantChecker {
     private final Fingerprint fingerprint;
     private final ReplayCache<Model, Report> modelStates;
     private final LongIntMap numbers = new LongIntMap();
-    /** Caches the next model state by previous state and step number. A step belongs to exactly one member. */
+    /** Caches the next model state by previous state and the step's output. */
     private final LongIntMap verdicts = new LongIntMap();
 
     /** A step reported to the model. */
@@ -49,7 +49,7 @@ final class InvariantChecker {
 
     /** Returns the model state after {@code peer} takes {@code step}. Throws if an invariant fails. */
     int check(int modelState, int peer, Step step) {
-        long key = (long) modelState << 32 | step.number();
+        long key = (long) modelState << 32 | step.output();
         int known = verdicts.of(key);
         if (known >= 0) {
             return known;

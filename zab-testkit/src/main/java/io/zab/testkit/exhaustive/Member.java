@@ -114,6 +114,10 @@ final class Member implements Effects, Applier.Sink {
         this.log = new ValueLog(TransitionSystem.storage(id, directories));
     }
 
+    int id() {
+        return id;
+    }
+
     long clock() {
         return clock;
     }

@@ -23,6 +23,11 @@ final class Members {
 
     private record StepKey(int member, long input) {}
 
+    /** All that the model learns of a step. Exceptions are compared by identity. */
+    private record Output(
+            int peer, List<Event> events, @Nullable RuntimeException failure) {}
+
+    private final Map<Output, Integer> outputs = new HashMap<>();
     private final Fingerprint fingerprint;
     private final Messages messages;
     private final ReplayCache<Member, Input> members;
@@ -92,7 +97,7 @@ final class Members {
         }
         Member.Done done = member.take();
         return new Step(
-                steps.size(),
+                outputs.computeIfAbsent(new Output(member.id(), done.events(), failure), any -> outputs.size()),
                 failure == null ? after(number, input, member) : number,
                 done.events(),
                 done.events().stream().anyMatch(Event::isRemembered),

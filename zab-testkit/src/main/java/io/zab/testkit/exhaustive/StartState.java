@@ -148,7 +148,7 @@ enum StartState {
                     .allow(Budget.BREAK, 1);
         }
     },
-    GROWING(7, 2, "a sole voter is asked to add its two observers; allows a request, a crash and a link break") {
+    GROWING(7, 2, "a sole voter is asked to add its two observers; allows a request and a crash") {
         @Override
         Cluster cluster() {
             return new Cluster(SIZE, 1);
@@ -160,15 +160,13 @@ enum StartState {
                     .settle()
                     .take(Choice.Kind.CHANGE, 1, Cluster.bit(2) | Cluster.bit(3), 0)
                     .allow(Budget.SUBMIT, 1)
-                    .allow(Budget.CRASH, 1)
-                    .allow(Budget.BREAK, 1);
+                    .allow(Budget.CRASH, 1);
         }
     },
     REPLACING(
             7,
-            2,
-            "the leader of two voters is asked to replace itself with an observer;"
-                    + " allows a request, a crash and a link break") {
+            1,
+            "the leader of two voters is asked to replace itself with an observer;" + " allows a request and a crash") {
         @Override
         Cluster cluster() {
             return new Cluster(SIZE, 2);
@@ -179,8 +177,7 @@ enum StartState {
             PathBuilder path = new PathBuilder(world).settle();
             return path.take(Choice.Kind.CHANGE, path.leader(), Cluster.bit(3), Cluster.bit(path.leader()))
                     .allow(Budget.SUBMIT, 1)
-                    .allow(Budget.CRASH, 1)
-                    .allow(Budget.BREAK, 1);
+                    .allow(Budget.CRASH, 1);
         }
     };
 

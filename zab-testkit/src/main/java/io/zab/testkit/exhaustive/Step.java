@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of giving one input to one member state. It is computed once and shared by all cluster states.
  *
- * @param number the number of this step
+ * @param output a number that the steps of one peer share if their events and failure are equal
  * @param next the member's next state
  * @param remembered whether the step changes the model
  * @param to the recipients of its messages
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the exception it threw, or null
  */
 record Step(
-        int number,
+        int output,
         int next,
         List<Event> events,
         boolean remembered,

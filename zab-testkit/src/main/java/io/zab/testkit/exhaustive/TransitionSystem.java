@@ -257,7 +257,11 @@ final class TransitionSystem {
             case CANDIDATE -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(null));
             case FOLLOW -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(other));
             case TRANSFER -> step(spend(state, Budget.TRANSFER), a, choice, new Input.Transfer(other));
-            case CHANGE -> step(state, a, choice, new Input.Change(b, Choice.n(choice)));
+            case CHANGE -> {
+                step(state, a, choice, new Input.Change(b, Choice.n(choice)));
+                // An added peer must answer a heartbeat, and observers get only the periodic ones.
+                step(state, a, 4L << 60, new Input.Pass(TIMINGS.heartbeat().toNanos()));
+            }
         }
         return state;
     }
