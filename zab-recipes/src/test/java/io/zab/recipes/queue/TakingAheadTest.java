@@ -357,6 +357,17 @@ class TakingAheadTest {
     }
 
     @Test
+    void messagesThatWereHeldInAKillAreNotTakenAheadAgain() {
+        warmUp();
+        int held = (int) leasedInState();
+
+        kill();
+        consume();
+
+        assertThat(handle(WARM + held)).isGreaterThanOrEqualTo(held);
+    }
+
+    @Test
     void killCountsForAHandlerThatHasRunForAWhile() {
         warmUp();
         special.put(WARM, delivery -> {
