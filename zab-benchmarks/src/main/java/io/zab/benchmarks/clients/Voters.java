@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -105,7 +106,14 @@ public final class Voters implements AutoCloseable {
         ZabMember member = new ZabMember(index + 1, peers, directory, CoordinationOptions.defaults());
         member.node().awaitMountsActive(Waits.LIMIT);
         if (index == 0) {
-            member.yieldTo(PeerId.of(COUNT));
+            Waits.until("the first voter follows", () -> {
+                try {
+                    member.yieldTo(PeerId.of(COUNT));
+                    return !member.isLeader();
+                } catch (ExecutionException e) {
+                    return false; // A JVM that has just started can be too slow to take over.
+                }
+            });
         }
         ChildJvm.reply(String.valueOf(ClientAccess.open(member, null).address().getPort()));
         return member::isLeader;
