@@ -18,9 +18,6 @@ final class AnswerTurns {
     /** A token whose account is full waits this long after each large page, so that its sockets can drain. */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** With more at once, all would finish late, and the clients would hold more half answers. */
-    private static final int LARGE_ANSWERS_MAX = 8;
-
     private final Accounts accounts;
     private final Account account;
     private final Set<Answers> ready = new LinkedHashSet<>();
@@ -103,7 +100,7 @@ final class AnswerTurns {
 
     private void grantPermits() {
         while (!awaitingPermit.isEmpty()
-                && permitted.size() < LARGE_ANSWERS_MAX
+                && permitted.size() < awaitingPermit.iterator().next().largeAnswersMax()
                 && (permitted.isEmpty() || account.fitsRequests(Frame.ANSWER_WINDOW_BYTES))) {
             Answers next = Admission.takeFirst(awaitingPermit);
             permitted.add(next);

@@ -112,6 +112,14 @@ final class Answers {
                 && (unfinished != null || !due.isEmpty() || account.turns.isPermitted(this));
     }
 
+    /**
+     * Returns how many large answers the token may have open when this connection begins one. With more, all would finish
+     * late, and a client of protocol 1 discards an answer that misses its deadline.
+     */
+    int largeAnswersMax() {
+        return connection.protocol() < 2 ? 2 : 8;
+    }
+
     boolean isAheadOfSocket() {
         return connection.chargeSocket() > Frame.ANSWER_WINDOW_BYTES / 16;
     }
