@@ -142,6 +142,7 @@ public class ZabTemplate {
     }
 
     private Object submit(PreparedRequest request) {
+        buffer.awaitVersion(request);
         buffer.awaitEarlier(request);
         try {
             return request.submit().join();

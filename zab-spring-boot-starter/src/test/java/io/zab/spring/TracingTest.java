@@ -2,6 +2,7 @@ package io.zab.spring;
 
 import static io.zab.spring.Contexts.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import brave.Span.Kind;
 import brave.handler.MutableSpan;
@@ -15,6 +16,7 @@ import io.micrometer.observation.transport.SenderContext;
 import io.micrometer.tracing.BaggageInScope;
 import io.micrometer.tracing.Tracer;
 import io.zab.Codec;
+import io.zab.DeadlinePassedException;
 import io.zab.embedded.TestServer;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -108,7 +113,6 @@ class TracingTest {
     private void followOrders(ApplicationContextRunner sender, ApplicationContextRunner listener) {
         traced(sender)
                 .run(billing -> shipping(listener).run(shipping -> {
-                    awaitVersion(billing);
                     ZabTemplate template = billing.getBean(ZabTemplate.class);
                     Order order = new Order(1042);
 
@@ -139,6 +143,68 @@ class TracingTest {
                     fragile.redrive(fragile.deadLetters(0, 1).get().get(0).id()).get();
                     assertThat(logged.take()).isEqualTo(committed);
                 }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sendThatWaitsForANewClusterKeepsItsContext(boolean inTransaction) {
+        String peers = Contexts.peers(2);
+        traced(Contexts.node(1, peers, directory)).run(first -> {
+            CompletableFuture<Void> sent = beginSend(first, inTransaction);
+
+            Contexts.node(2, peers, directory).run(second -> {
+                sent.get();
+                assertThat(nextTrace(first)).contains("traceparent:");
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sendThatWaitsForTheFirstConnectionKeepsItsContext(boolean inTransaction) {
+        try (TestServer server = TestServer.start()) {
+            server.closePort();
+            traced(unconnected(server)).run(context -> {
+                CompletableFuture<Void> sent = beginSend(context, inTransaction);
+
+                server.openPort();
+
+                sent.get();
+                assertThat(nextTrace(context)).contains("traceparent:");
+            });
+        }
+    }
+
+    @Test
+    void sendWithAContextFailsAtItsDeadlineIfTheClientNeverConnects() {
+        try (TestServer server = TestServer.start()) {
+            server.closePort();
+            traced(unconnected(server))
+                    .withPropertyValues("zab.propose-timeout=200ms")
+                    .run(context -> assertThatThrownBy(() -> send(context, 1))
+                            .isInstanceOf(DeadlinePassedException.class)
+                            .hasMessageStartingWith("Not applied within 200 ms"));
+        }
+    }
+
+    private static ApplicationContextRunner unconnected(TestServer server) {
+        return Contexts.client(server, "shop").withPropertyValues("zab.startup-timeout=0s");
+    }
+
+    /** Returns when the sending thread waits. */
+    private static CompletableFuture<Void> beginSend(ApplicationContext context, boolean inTransaction)
+            throws Exception {
+        Runnable send = () -> send(context, 1);
+        Runnable work = inTransaction ? () -> commit(send) : send;
+        CompletableFuture<Thread> sender = new CompletableFuture<>();
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                () -> {
+                    sender.complete(Thread.currentThread());
+                    work.run();
+                },
+                task -> new Thread(task).start());
+        await("the send waits", () -> sender.get().getState().name().endsWith("WAITING") || sent.isDone());
+        return sent;
     }
 
     private static void place(ZabTemplate template, Order order) {
@@ -173,7 +239,6 @@ class TracingTest {
                 .withConfiguration(AutoConfigurations.of(TaskExecutionAutoConfiguration.class))
                 .withUserConfiguration(Outbox.class)
                 .run(context -> {
-                    awaitVersion(context);
                     String trace = inRequest(context, "ada", () -> commit(() -> context.publishEvent(new Order(1))));
                     assertThat(logged.take()).startsWith(trace);
                 });
@@ -184,7 +249,6 @@ class TracingTest {
         traced(Contexts.standalone(directory))
                 .withPropertyValues("zab.payload-max=4KB")
                 .run(context -> {
-                    awaitVersion(context);
                     inRequest(context, "c".repeat(150), () -> send(context, 1));
                     assertThat(nextTrace(context)).contains("traceparent:");
 
@@ -204,7 +268,6 @@ class TracingTest {
         traced(Contexts.standalone(directory))
                 .withPropertyValues("zab.template.buffer-max=4000B")
                 .run(context -> {
-                    awaitVersion(context);
                     for (int round = 0; round < 2; round++) {
                         commit(() -> IntStream.range(0, 12).forEach(i -> send(context, 1)));
 
@@ -268,17 +331,11 @@ class TracingTest {
                 .withConfiguration(AutoConfigurations.of(ObservationAutoConfiguration.class))
                 .withBean(ObservationHandler.class, () -> observed -> true)
                 .run(context -> {
-                    awaitVersion(context);
                     Observation.createNotStarted("request", context.getBean(ObservationRegistry.class))
                             .observe(() -> send(context, 1));
 
                     assertThat(nextTrace(context)).isEmpty();
                 });
-    }
-
-    /** A new cluster activates the newest version a moment after its start, and a cancellation waits for it. */
-    private static void awaitVersion(ApplicationContext context) {
-        context.getBean(ZabTemplate.class).cancel("raw", "none");
     }
 
     private static void send(ApplicationContext context, int bytes) {

@@ -345,6 +345,24 @@ class TakingAheadTest {
     }
 
     @Test
+    void changeByKeyLeavesAMessageThatWasTakenAheadToItsHandler() {
+        for (int i = 0; i < MESSAGES; i++) {
+            cluster.await(queue(1).offer("" + i, OfferOptions.defaults().key("key-" + i)));
+        }
+        consume();
+        handle(WARM);
+        commit();
+
+        assertThat(cluster.await(queue(1).cancelByKey("key-" + (WARM + 5)))).isFalse();
+        assertThat(cluster.await(queue(1).rescheduleByKey("key-" + (WARM + 6), HOUR)))
+                .isFalse();
+        assertThat(cluster.await(queue(1).cancelByKey("key-" + (MESSAGES - 1)))).isTrue();
+        handle(MESSAGES - 1);
+
+        assertThat(seen).isEqualTo(range(0, MESSAGES - 1));
+    }
+
+    @Test
     void killCostsTheWaitingMessagesNoAttempt() {
         warmUp();
 

@@ -133,6 +133,11 @@ public interface RecipeHost extends Platform {
         return Records.VERSION;
     }
 
+    /** Returns whether this process has yet to learn the active version, and holds every write back until it has. */
+    default boolean isLearningVersion() {
+        return activeVersion() == 0 && !isSuspended();
+    }
+
     /** See {@link MountHost#requestVersion}. */
     default void requestVersion() {}
 

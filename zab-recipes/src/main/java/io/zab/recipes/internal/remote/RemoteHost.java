@@ -66,6 +66,7 @@ public final class RemoteHost implements RecipeHost {
     /** A server welcomes no client before this version is active. It never falls. */
     private volatile int activeVersion = Feature.CLIENTS.version();
 
+    private volatile boolean learningVersion = true;
     private volatile Frame.Inactive inactive = OLDER_SERVER;
 
     private int id;
@@ -160,6 +161,7 @@ public final class RemoteHost implements RecipeHost {
 
     void onAttached(long asIdentity, Frame.Attached attached, List<View> views) {
         boolean sameClient = id == 0 || (id == attached.client() && identity == asIdentity);
+        learningVersion = false;
         id = attached.client();
         identity = asIdentity;
         useLabel(Peers.label(id));
@@ -189,6 +191,7 @@ public final class RemoteHost implements RecipeHost {
 
     /** Fails the waiting calls, because the cluster serves no client until an operator acts. */
     void onUpgradeHeld(String problem) {
+        learningVersion = false;
         UpgradeHeldException refusal = new UpgradeHeldException(problem);
         commands.refuse(refusal);
         reads.refuse(refusal);
@@ -356,6 +359,11 @@ public final class RemoteHost implements RecipeHost {
     @Override
     public int activeVersion() {
         return activeVersion;
+    }
+
+    @Override
+    public boolean isLearningVersion() {
+        return learningVersion;
     }
 
     @Override

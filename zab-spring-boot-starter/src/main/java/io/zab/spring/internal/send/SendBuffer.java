@@ -136,6 +136,19 @@ public final class SendBuffer implements AutoCloseable {
         });
     }
 
+    /** Lets a request outside a transaction spend the process's start here, where it can still get its trace context. */
+    public void awaitVersion(PreparedRequest request) {
+        if (!request.awaitsVersion()) {
+            return;
+        }
+        locked(() -> {
+            if (!await(timeoutNanos, () -> !request.awaitsVersion() || availability.hasStopped())) {
+                throw new DeadlinePassedException("Not applied within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                        + " ms. Cause: " + request.describeUnknownVersion());
+            }
+        });
+    }
+
     /** Reserves memory or throws. The caller must later release, drop or deliver the request. */
     void reserve(PreparedRequest request) {
         if (request instanceof PreparedOffer offer) {
@@ -325,6 +338,9 @@ public final class SendBuffer implements AutoCloseable {
                 .sorted(Comparator.comparingLong(Entry::sequence))
                 .limit(max)
                 .toList();
+        if (due.stream().anyMatch(entry -> entry.request().awaitsVersion())) {
+            return; // The whole round waits, so that it keeps its order.
+        }
         for (Entry entry : due) {
             CompletableFuture<?> result = entry.request()
                     .submitWithoutDeadline(

@@ -92,7 +92,12 @@ public final class PreparedOffer extends PreparedRequest {
     }
 
     private boolean isTraced() {
-        return !trace.isEmpty() && process.gate(Feature.TRACES).isOpen();
+        return !trace.isEmpty() && process.isActive(Feature.TRACES);
+    }
+
+    @Override
+    public boolean awaitsVersion() {
+        return !trace.isEmpty() && process.host().isLearningVersion() && !process.isClosed();
     }
 
     @Override

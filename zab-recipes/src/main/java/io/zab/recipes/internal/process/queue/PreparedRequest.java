@@ -27,6 +27,16 @@ public abstract sealed class PreparedRequest permits PreparedOffer, PreparedChan
     /** Estimates the heap that the request takes, here or in its queue, without a trace context. */
     public abstract long heapBytes();
 
+    /** Returns whether submitting the request now would drop its trace context, and would not get it applied any sooner. */
+    public boolean awaitsVersion() {
+        return false;
+    }
+
+    /** Returns why the process does not know the active version. */
+    public final String describeUnknownVersion() {
+        return process.host().describeInactiveVersion();
+    }
+
     /** Submits the request with the propose timeout. */
     public abstract CompletableFuture<?> submit();
 
