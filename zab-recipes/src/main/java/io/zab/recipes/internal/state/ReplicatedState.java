@@ -276,6 +276,11 @@ public final class ReplicatedState {
         overheads.add(() -> rowBytes * table.size());
     }
 
+    /** Like {@link #addOverhead(Section, long)}, while the feature's rules apply. */
+    public void addOverhead(Section table, long rowBytes, Feature feature) {
+        overheads.add(() -> has(feature) ? rowBytes * table.size() : 0);
+    }
+
     /** Checks growth that no namespace is charged for. */
     public @Nullable Refusal checkMemory(long moreBytes) {
         return budget.checkTotal(moreBytes);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Heap;
+import io.zab.recipes.internal.format.command.AttemptCommand;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.queue.QueueHandle;
@@ -97,6 +98,37 @@ class ChargesTest {
                 .run();
 
         assertThat(liveHeap() - before).isLessThan(accepted + budget.reserve() / 2);
+        Reference.reachabilityFence(cluster);
+        Reference.reachabilityFence(snapshot);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void footprintCoversTheCrashCountsOfDeadAndWaitingMessages(int maxAttempts) throws IOException {
+        ScriptedCluster cluster = ScriptedCluster.atVersion(5);
+        cluster.node(2).connected = false;
+        cluster.node(3).connected = false;
+        Engine zab = cluster.zab(1);
+        var queue = zab.queue(
+                "q",
+                Codec.bytes(),
+                QueueOptions.defaults().maxAttempts(maxAttempts).countCrashes(false));
+        for (int i = 0; i < ROWS; i++) {
+            cluster.await(queue.offer(new byte[8]));
+            var lost = cluster.await(queue.take(Duration.ofHours(1), Duration.ZERO))
+                    .orElseThrow();
+            cluster.await(zab.process().submit(null, new AttemptCommand.Lose(lost.id(), lost.token()), done -> done));
+            var failed = cluster.await(queue.take(Duration.ofHours(1), Duration.ZERO))
+                    .orElseThrow();
+            cluster.await(failed.nack(Duration.ofHours(1), "Timeout"));
+        }
+        byte[] snapshot = cluster.node(1).snapshot();
+        ReplicatedState restored = cluster.node(2).recipes.state();
+        long before = liveHeap();
+
+        restored.read(new DataInputStream(new ByteArrayInputStream(snapshot))).run();
+
+        assertThat(liveHeap() - before).isLessThan(restored.footprint());
         Reference.reachabilityFence(cluster);
         Reference.reachabilityFence(snapshot);
     }

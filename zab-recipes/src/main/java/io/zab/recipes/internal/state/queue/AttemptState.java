@@ -31,6 +31,9 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     /** This much of a cause is not charged, because a message must be able to die while the state is full. */
     private static final int FREE_CAUSE_CHARS = MessageNotes.SHORT_CAUSE_CHARS;
 
+    private static final int CRASH_ROW_BYTES = 64;
+    private static final int ISOLATION_ROW_BYTES = 88;
+
     /**
      * @param draining whether the message waits for a session that holds no other message of its queue
      * @param confirmedToken the last delivery whose consumer has extended the lease, and so has received it
@@ -56,6 +59,9 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     AttemptState(ReplicatedState state, QueueState queues) {
         super(state, AttemptCommand.class);
         this.queues = queues;
+        // A message's own charge covers only its timer or its note.
+        state.addOverhead(crashes, CRASH_ROW_BYTES, Feature.MESSAGE_NOTES);
+        state.addOverhead(isolations, ISOLATION_ROW_BYTES, Feature.MESSAGE_NOTES);
     }
 
     private static long charge(String cause) {

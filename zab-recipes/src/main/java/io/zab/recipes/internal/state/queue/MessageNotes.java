@@ -49,6 +49,11 @@ public final class MessageNotes {
         return state.has(Feature.MESSAGE_NOTES);
     }
 
+    /** Returns the number of notes whose messages are not delayed. Only the others are charged. */
+    long withoutTimer() {
+        return notes.size() - notes.bytes() / ROW_BYTES;
+    }
+
     /** Any change of a message's status, or its removal. A failure's own note follows this call. */
     void onChanged(long id, Status old, @Nullable Status next) {
         if (!isActive()) {

@@ -81,6 +81,10 @@ final class QueueIndex {
         return delayed + ready.size() + leased + dead.size();
     }
 
+    int delayed() {
+        return delayed;
+    }
+
     long bytes() {
         return bytes;
     }

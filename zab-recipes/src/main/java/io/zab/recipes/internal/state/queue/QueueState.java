@@ -117,10 +117,13 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     /**
      * Returns the heap that the messages may still gain without any check: a timer or a note each, or before mount version 5
-     * the rows of a dead letter. Their charges include it, but a measurement of the heap does not.
+     * the rows of a dead letter. Their charges include it, but a measurement of the heap does not. A dead letter of version 4
+     * still counts, because a redrive frees its rows for new messages.
      */
     public long growthBytes() {
-        return (long) messages.size() * (notes.isActive() ? MessageNotes.ROW_BYTES : Charges.ROW_BYTES / 2);
+        long delayed = indexes.values().stream().mapToLong(QueueIndex::delayed).sum();
+        long whole = (long) messages.size() * (notes.isActive() ? MessageNotes.ROW_BYTES : Charges.ROW_BYTES / 2);
+        return whole - MessageNotes.ROW_BYTES * (delayed + notes.withoutTimer());
     }
 
     /** Returns the id of the message that an existing take holds; 0 while it waits. */

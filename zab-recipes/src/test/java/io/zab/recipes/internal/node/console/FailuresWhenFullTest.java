@@ -11,11 +11,14 @@ import io.zab.recipes.internal.format.Charges;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.QueueStats;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What messages gain after they were accepted stays within shares of the reserve, which is 1 MiB here. */
@@ -63,6 +66,59 @@ class FailuresWhenFullTest {
         assertThat(queue.rows("dead"))
                 .extracting(row -> row.get("cause").toString().length())
                 .containsOnly(80, 0);
+    }
+
+    @Test
+    void deadLettersKeepTheirWholeCausesBelowTheLimit() {
+        FailingQueue queue = fill(1);
+        cluster.await(queue.node.process().submit(null, new BudgetCommand.SetBudget(4 << 20), set -> set));
+        for (int i = 0; i < MESSAGES; i++) {
+            queue.fail(queue.take(), Duration.ZERO, i + CAUSE + "end");
+        }
+
+        assertThat(queue.page("dead", CAUSE + "end")).containsEntry("total", MESSAGES);
+    }
+
+    @Test
+    void heapIsKeptFreeOnlyForMessagesWithoutATimerOrANote() {
+        FailingQueue queue = new FailingQueue(cluster, 2);
+        queue.offerAndFail(HOUR, "Timeout");
+        queue.offerAndFail(Duration.ZERO, "Timeout");
+        queue.fail(queue.take(), Duration.ZERO, "Timeout");
+        cluster.await(queue.mails.offer("later", OfferOptions.defaults().delay(HOUR)));
+        assertThat(queue.node.parts().queues().growthBytes()).isZero();
+
+        queue.offer();
+        assertThat(queue.node.parts().queues().growthBytes()).isPositive();
+    }
+
+    @Test
+    void restoredNodeAccountsAlikeWhileAFullClusterDrainsAcrossTheUpgrade() throws IOException {
+        ScriptedCluster old = ScriptedCluster.atVersion(4);
+        FailingQueue queue = new FailingQueue(old, 2);
+        for (int i = 0; i < 20; i++) {
+            queue.offerAndFail(Duration.ZERO, CAUSE);
+            queue.fail(queue.take(), Duration.ZERO, i % 3 + CAUSE);
+            queue.offerAndFail(Duration.ofSeconds(10), CAUSE);
+        }
+        old.await(queue.node.process().submit(null, new BudgetCommand.SetBudget(0), set -> set));
+        List<Runnable> steps = List.of(
+                old::completeUpgrade,
+                () -> old.await(queue.perform(OperatorAction.REDRIVE_ALL, queue.seen())),
+                () -> IntStream.range(0, 20)
+                        .forEach(i -> queue.fail(queue.take(), Duration.ofSeconds(1), i % 3 + CAUSE)),
+                () -> old.advance(Duration.ofSeconds(11)),
+                () -> IntStream.range(0, 30).forEach(i -> queue.fail(queue.take(), Duration.ZERO, i % 5 + CAUSE)),
+                () -> IntStream.range(0, 10).forEach(i -> old.await(queue.take().ack())),
+                () -> old.await(queue.perform(OperatorAction.DISCARD_ALL, queue.seen())));
+
+        for (Runnable step : steps) {
+            old.node(3).catchUpBySnapshot();
+            step.run();
+            assertThat(old.node(3).snapshot()).isEqualTo(old.node(1).snapshot());
+        }
+        assertThat(old.usedBytes()).isLessThan(1_000);
+        assertThat(queue.stats()).isEqualTo(new QueueStats(0, 0, 0, 0, 0));
     }
 
     @Test
