@@ -39,16 +39,17 @@ final class Dials implements ServerLink.Owner {
         boolean hurry = unservedTicks <= Uplink.ROUND_TICKS && (wasAttached || links.isEmpty());
         if (ticks - dialTick >= (hurry ? 1 : SLOW_DIAL_TICKS) && links.stream().noneMatch(ServerLink::awaitsProcess)) {
             dialTick = ticks;
-            dial();
+            dial(hurry);
             // Among many clients, a balancer sends a few to a frozen server time after time.
             if (hurry && links.size() > 3 && unservedTicks >= 2 * Uplink.SILENCE_TICKS) {
-                dial();
+                dial(true);
             }
         }
     }
 
-    private void dial() {
-        if (links.size() == LINKS_MAX) {
+    /** Only a hurried dial closes a link. Slow ones leave each link its time, because all handshakes may be slow. */
+    private void dial(boolean hurry) {
+        if (hurry && links.size() >= LINKS_MAX) {
             links.remove(LINKS_KEPT).close();
         }
         links.add(new ServerLink(host, dialer, this, false));

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.remote;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,6 +57,22 @@ class DefaultLeaseTest {
         client.wire.hold();
         cluster.advance(Duration.ofMillis(2250));
         assertThat(cluster.node(3).gateway().clients()).hasSize(1);
+    }
+
+    @Test
+    void holdSurvivesSixLinksToAFrozenServerWhileOtherHandshakesAreSlow() {
+        AtomicInteger dialed = new AtomicInteger();
+        client.wire.hold();
+        client.server = () -> {
+            ScriptedClient.Wire wire = client.wire;
+            wire.down().held = true;
+            if (dialed.incrementAndGet() > 6) {
+                client.zab.process().scheduler().after(Duration.ofSeconds(6).toNanos(), () -> wire.down().held = false);
+            }
+            return cluster.node(3).gateway();
+        };
+        cluster.advance(ClientSettings.DEFAULT_LEASE.multipliedBy(2));
+        assertThat(hold.isValid()).isTrue();
     }
 
     @Test
