@@ -98,7 +98,8 @@ final class Answers {
     }
 
     void onBarrierPassed(int queries) {
-        for (int i = 0; i < queries; i++) {
+        // Reporting the barrier may have closed the connection, which forgets its queries.
+        for (int i = 0; i < queries && connection.isAttached(); i++) {
             due.add(beforeBarrier.remove());
         }
         account.turns.add(this);
