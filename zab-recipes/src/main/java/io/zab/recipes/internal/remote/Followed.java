@@ -49,6 +49,9 @@ final class Followed {
     /** Those of them that the client has not asked for again. */
     private final TreeMap<Long, Subscription> toRetry = new TreeMap<>();
 
+    /** The watches that the token does not permit, with the cause. Other subscriptions fail their callers instead. */
+    private final Map<Subscription, String> forbidden = new LinkedHashMap<>();
+
     private String cause = "";
     private boolean retrying;
 
@@ -87,6 +90,7 @@ final class Followed {
             byQuery.remove(query);
             byNumber.remove(known.frame.number());
             suspended.remove(known);
+            forbidden.remove(known);
             toRetry.remove(known.frame.number());
             host.reads.discardPages(known.frame.number());
             host.uplink.send(new Frame.Unsubscribe(known.frame.number()));
@@ -112,11 +116,11 @@ final class Followed {
         }
     }
 
-    /** Returns null unless a subscription is suspended. */
+    /** Returns null unless a subscription is suspended, or a watch is forbidden. */
     @Nullable
     String describeSuspended() {
         return suspended.isEmpty()
-                ? null
+                ? forbidden.values().stream().findFirst().orElse(null)
                 : suspended.size() + " settings or watches of this client get no changes, because " + cause;
     }
 
@@ -135,8 +139,14 @@ final class Followed {
             return;
         }
         Refusal refusal = answer.refusal();
+        Query.Named query = known.frame.query();
         if (refusal != null && !refusal.equals(known.answer.refusal())) {
-            LOG.error("Cannot follow {}: {}", Checks.quote(known.frame.query().name()), refusal.message());
+            LOG.error("Cannot follow {}: {}", Checks.quote(query.name()), refusal.message());
+        }
+        if (refusal != null && (query instanceof Query.Prefix || query instanceof Query.LeaderOf)) {
+            forbidden.put(known, "the watch of " + Checks.quote(query.name()) + " is refused: " + refusal.message());
+        } else {
+            forbidden.remove(known);
         }
         known.answer = answer;
         List<Runnable> waiting = suspended.remove(known);

@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.remote;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LossCause;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A client of node 2 has the default lease and holds a lock. Its next server is node 3. */

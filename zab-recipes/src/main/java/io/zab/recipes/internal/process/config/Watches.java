@@ -109,7 +109,7 @@ final class Watches implements StateListener {
         cursors.all().forEach(Cursor::close);
     }
 
-    /** An open cursor waits for its read barrier, has one turn dispatched, or is idle. */
+    /** An open cursor waits for its read barrier, has one turn dispatched, is idle, or is refused until the next link. */
     private final class Cursor implements Watch {
         private final String prefix;
         private final Watcher watcher;
@@ -139,6 +139,9 @@ final class Watches implements StateListener {
 
         /** The watcher may have seen a wrong state, so it gets a reset once the node serves. Guarded by the monitor. */
         private boolean inDoubt;
+
+        /** The token does not permit the prefix, which the subscription reports. Guarded by the monitor. */
+        private boolean refused;
 
         Cursor(String prefix, OptionalLong afterRevision, Watcher watcher) {
             this.prefix = prefix;
@@ -180,7 +183,8 @@ final class Watches implements StateListener {
             if (changedAfter == UNCHANGED) {
                 changedAfter = checked;
             }
-            if (stopIdling()) {
+            if (stopIdling() || refused) {
+                refused = false;
                 dispatchTurn();
             }
         }
@@ -209,7 +213,7 @@ final class Watches implements StateListener {
                 } else if (result == null) {
                     process.scheduler().after(RETRY_NANOS, () -> proceed(false));
                 } else {
-                    close(); // The server has refused the prefix, which the subscription logs.
+                    refused = true;
                 }
             });
         }

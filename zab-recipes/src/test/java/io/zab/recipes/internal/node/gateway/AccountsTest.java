@@ -190,6 +190,30 @@ class AccountsTest {
         assertThat(seen.changes).hasSize(21);
     }
 
+    @Test
+    void watchOutsideTheNamespacesIsReportedUntilItIsClosedOrAllowed() {
+        cluster.tokens.put("own", new Rights("own", List.of("own"), List.of(), 100));
+        ScriptedClient client = connect("own");
+        var leaderWatch = client.zab.election("other:chief").watch(leader -> {});
+        cluster.advance(SECOND);
+        assertThat(suspension(client)).contains("other:chief");
+        leaderWatch.close();
+        assertThat(suspension(client)).isNull();
+
+        Seen seen = new Seen();
+        client.zab.config().watch("other:", seen);
+        cluster.advance(SECOND);
+        assertThat(suspension(client)).contains("other:");
+        client.zab.config().watch("own:", new Seen());
+
+        put("other:key", 1);
+        cluster.tokens.put("own", new Rights("own", List.of("own", "other"), List.of(), 100));
+        server.gateway().recheckTokens();
+        cluster.advance(SECOND);
+        assertThat(suspension(client)).isNull();
+        assertThat(seen.resets).singleElement().satisfies(all -> assertThat(all).hasSize(1));
+    }
+
     // ---- Large answers
 
     private void putKeys(int count, int bytes) {
@@ -281,6 +305,20 @@ class AccountsTest {
         }
         cluster.advance(Duration.ofMillis(300));
         assertThat(clients).map(each -> each.wire.down().isClosed()).containsExactly(false, true, false);
+    }
+
+    @Test
+    void slowReaderThatIsClosedByItsBarrierCostsOthersNothing() {
+        ScriptedClient slow = cluster.connect(3, "a");
+        ScriptedClient other = cluster.connect(3, "b");
+        slow.wire.down().held = true;
+        slow.wire.down().send(new byte[5 << 20]);
+        var unused = slow.zab.config().get("key");
+        cluster.run();
+
+        assertThat(slow.wire.down().isClosed()).isTrue();
+        assertThat(cluster.await(other.zab.config().get("key"))).isEmpty();
+        assertThat(other.host.health().attachments()).isEqualTo(1);
     }
 
     // ---- Time
