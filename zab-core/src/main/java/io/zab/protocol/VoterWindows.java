@@ -1,5 +1,7 @@
 package io.zab.protocol;
 
+import java.util.List;
+import java.util.ArrayList;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,9 @@ final class VoterWindows {
     private final Followers followers;
     private final ArrayDeque<FollowerProgress> waiting = new ArrayDeque<>();
     private long waitingSince;
+
+    /** The links that are to be closed, as of the last {@link #resize}. */
+    private final List<Links.Link> overdue = new ArrayList<>();
 
     /** Whether a follower has more in flight than its present window allows. */
     private boolean exceeded;
@@ -49,6 +54,9 @@ final class VoterWindows {
     void resize() {
         long lent = followers.voterWindowBytes();
         exceeded = false;
+        // A link is closed only at the next ping. By then the memory may have returned, or the quorum may need the link.
+        overdue.forEach(link -> link.closeReason = null);
+        overdue.clear();
         for (FollowerProgress session : followers.all()) {
             if (session.sender != null && session.sender.exceeds(windowOf(session, lent))) {
                 exceeded = true;
@@ -76,7 +84,9 @@ final class VoterWindows {
                 && !waiting.isEmpty()
                 && context.protocolNanos - waitingSince
                         > context.settings.timings().linkTimeout().toNanos()
-                && session.match.isBefore(context.history.committed())) {
+                && session.match.isBefore(context.history.committed())
+                && !followers.heldByQuorum().isBefore(context.history.committed())) {
+            overdue.add(link);
             link.closeReason = "it lags, and an observer needs the memory of the records that it has not acknowledged";
         }
     }

@@ -67,6 +67,27 @@ class VoterWindowTest {
         assertThat(leader.sentTo(OBSERVER, Message.Sync.class)).isEmpty();
     }
 
+    @Test
+    void leaderKeepsALaggingVoterOnceTheOtherHasFailed() {
+        OnePeer leader = leaderWithFullWindowsAndANewObserver();
+        leader.receive(1, new Message.Ack(1, 2, Zxid.of(2, 6))).round(1);
+
+        leader.linkDown(1).pass(700, 2, OBSERVER);
+
+        assertThat(leader.disconnected).isEmpty();
+    }
+
+    @Test
+    void leaderKeepsAVoterThatReturnsTheMemoryBeforeItsLinkIsClosed() {
+        OnePeer leader = leaderWithFullWindowsAndANewObserver().pass(700, 1, 2, OBSERVER);
+        leader.receive(1, new Message.Ack(1, 2, Zxid.of(2, 6))).round(0);
+
+        leader.receive(2, new Message.Ack(2, 2, Zxid.of(2, 6))).pass(200, 1, 2, OBSERVER);
+
+        assertThat(leader.disconnected).isEmpty();
+        assertThat(leader.sentTo(OBSERVER, Message.Sync.class)).hasSize(1);
+    }
+
     /** Each voter has six batches in flight, and the observer shrinks their windows to five. */
     private static OnePeer leaderWithFullWindowsAndANewObserver() {
         PeerSettings.Limits limits =
