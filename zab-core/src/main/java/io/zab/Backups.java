@@ -170,6 +170,7 @@ public final class Backups {
                     mount.codec(),
                     mount.machine(),
                     mount.listener(),
+                    mount.hasListener(),
                     mount::attach));
         }
         return specs;

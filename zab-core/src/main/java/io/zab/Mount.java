@@ -37,6 +37,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int APPLICATION_ID_MAX = 255;
     private static final int LIBRARY_ID_MAX = 65_534;
+    private static final MountListener NO_LISTENER = new MountListener() {};
 
     private final int id;
     private final String name;
@@ -79,7 +80,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> of(
             int id, String name, int version, Codec<C> codec, S machine) {
         requireId(id, 1, APPLICATION_ID_MAX);
-        return new Mount<>(id, name, version, codec, machine, new MountListener() {});
+        return new Mount<>(id, name, version, codec, machine, NO_LISTENER);
     }
 
     /**
@@ -238,6 +239,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     }
 
     /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
+    boolean hasListener() {
+        return !NO_LISTENER.equals(listener);
+    }
+
     boolean isAttached() {
         return host != null || salvaged != null;
     }

@@ -172,6 +172,7 @@ final class NodeOptions {
                     mount.codec(),
                     mount.machine(),
                     mount.listener(),
+                    mount.hasListener(),
                     mount::attach));
         }
         return new NodeConfig(

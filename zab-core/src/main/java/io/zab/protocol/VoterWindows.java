@@ -1,8 +1,8 @@
 package io.zab.protocol;
 
-import java.util.List;
-import java.util.ArrayList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,8 @@ final class VoterWindows {
     void resize() {
         long lent = followers.voterWindowBytes();
         exceeded = false;
-        // A link is closed only at the next ping. By then the memory may have returned, or the quorum may need the link.
+        // A link is closed only at the next ping. By then the memory may have returned, or the quorum may need the
+        // link.
         overdue.forEach(link -> link.closeReason = null);
         overdue.clear();
         for (FollowerProgress session : followers.all()) {

@@ -6,6 +6,7 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.Standing;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.request.ApplyPace;
 import io.zab.runtime.request.DelayedProposals;
 import io.zab.runtime.request.PendingProposal;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Holds proposals back until {@link Control} and the throttle let them pass. Confined to the protocol thread. */
@@ -45,13 +47,15 @@ final class MountGate {
             StatusBoard board,
             NodeLog log) {
         Duration timeout = config.timeouts().followerTimeout();
+        // Only a mount with a listener can have sessions. An observer that skips data may be skipping such a mount.
+        boolean hasListener = config.mounts().stream().anyMatch(MountSpec::hasListener);
+        BooleanSupplier mayHaveSessions = () -> hasListener || board.incompleteReason() != null;
         this.control = control;
         this.board = board;
         this.delayed = new DelayedProposals(
                 new Throttle(timeout, System::nanoTime),
                 permits::isThrottled,
-                // Only mounts have sessions, which may be those of other nodes.
-                config.mounts().isEmpty() ? null : new ApplyPace(timeout, meanApplyNanos, System::nanoTime),
+                new ApplyPace(timeout, mayHaveSessions, meanApplyNanos, System::nanoTime),
                 log.metrics()::onDelayed);
     }
 

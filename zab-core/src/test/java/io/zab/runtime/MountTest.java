@@ -132,6 +132,24 @@ class MountTest {
     }
 
     @Test
+    void clusterWithoutSessionsCommitsALargeBatchWhileTheProposersStateMachineIsBusy() throws Exception {
+        startAll(1);
+        add(1, 0);
+        CompletableFuture<Void> replicated = new CompletableFuture<>();
+        var unused = cluster.node(1).readLocal(replicated::join);
+        try {
+            for (int i = 0; i < 1_000; i++) {
+                var unusedSum = sums.get(1).propose(new Command.Add(1), WAIT);
+            }
+            cluster.await(
+                    "the whole batch on another node",
+                    () -> sums.get(2).<Long>readLocal(sum -> sum.total).join() == 1_000);
+        } finally {
+            replicated.complete(null);
+        }
+    }
+
+    @Test
     void proposalWaitsForNodesWithoutTheMountAndDoesNotStopThem() throws Exception {
         start(1, 1);
         start(2, 1);

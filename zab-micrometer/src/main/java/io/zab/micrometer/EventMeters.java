@@ -48,7 +48,7 @@ final class EventMeters implements MetricsListener {
         notApplied = proposals(meters, "not_applied");
         unknown = proposals(meters, "unknown");
         resultLost = proposals(meters, "result_lost");
-        delayed = meters.adder("zab.proposals.delayed", "Proposals that this node delayed because it was saturated");
+        delayed = meters.adder("zab.proposals.delayed", "Proposals that this node delayed because it had a backlog");
         sampler = new Sampler(applied::sum, System.nanoTime());
         commits = meters.timer(
                 "zab.commit.latency", "Time from a proposal to its result, sampled under load", LATENCY_BUCKETS);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a {@link io.zab.Mount} that the runtime needs.
  *
+ * @param hasListener false for a plain typed state machine, whose listener does nothing
  * @param attach connects the mount to its node, before the node's threads start
  */
 public record MountSpec(
@@ -22,6 +23,7 @@ public record MountSpec(
         Codec<?> codec,
         TypedStateMachine<?, ?> machine,
         MountListener listener,
+        boolean hasListener,
         Consumer<MountHost> attach) {
     public MountVersion descriptor() {
         return new MountVersion(id, name, version);

@@ -1,6 +1,7 @@
 package io.zab.runtime.request;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -8,7 +9,7 @@ import java.util.function.LongSupplier;
  * node's lease renewals wait until the committed proposals are applied, so one accepted batch could end all sessions.
  *
  * <p>The cost of a batch's commands is unknown until some are applied. So a batch starts with a small window, which grows
- * as they complete. A slow network or disk does not lower the limit. Not thread-safe.
+ * as they complete. A slow network or disk does not lower the limit, but each window takes at least one commit. Not thread-safe.
  */
 public final class ApplyPace {
     /** So many proposals are always admitted, which keeps batches large. */
@@ -18,21 +19,29 @@ public final class ApplyPace {
     private static final int BACKLOGS_PER_TIMEOUT = 4;
 
     private final long timeoutNanos;
+    private final BooleanSupplier needed;
     private final LongSupplier meanApplyNanos;
     private final LongSupplier clock;
     private long window = RUNNING_MIN;
     private long busyAt;
 
-    public ApplyPace(Duration followerTimeout, LongSupplier meanApplyNanos, LongSupplier clock) {
+    /** {@code needed} returns whether the cluster may have sessions. */
+    public ApplyPace(
+            Duration followerTimeout, BooleanSupplier needed, LongSupplier meanApplyNanos, LongSupplier clock) {
+        this.needed = needed;
         this.timeoutNanos = followerTimeout.toNanos();
         this.meanApplyNanos = meanApplyNanos;
         this.clock = clock;
         this.busyAt = clock.getAsLong() - timeoutNanos;
     }
 
+    boolean isNeeded() {
+        return needed.getAsBoolean();
+    }
+
     /** Returns whether another proposal may start while so many have no outcome. */
     boolean admits(int running) {
-        if (running < RUNNING_MIN) {
+        if (running < RUNNING_MIN || !isNeeded()) {
             return true;
         }
         long now = clock.getAsLong();

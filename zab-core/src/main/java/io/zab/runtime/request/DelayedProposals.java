@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the surplus proposals of a saturated or slow node from the peer, so that lease renewals and {@link Lane#URGENT}
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelayedProposals {
     private final Throttle throttle;
     private final BooleanSupplier saturated;
-    private final @Nullable ApplyPace pace;
+    private final ApplyPace pace;
     private final Runnable onDelayed;
     private final ArrayDeque<PendingProposal> delayed = new ArrayDeque<>();
     /** What the peer has received while a limit applied, from the oldest proposal without an outcome. */
@@ -25,9 +24,8 @@ public final class DelayedProposals {
 
     private long runningBytes;
 
-    /** {@code throttle} limits the proposals while the node is {@code saturated}, and {@code pace}, unless null, always. */
-    public DelayedProposals(
-            Throttle throttle, BooleanSupplier saturated, @Nullable ApplyPace pace, Runnable onDelayed) {
+    /** {@code throttle} limits the proposals while the node is {@code saturated}, and {@code pace} whenever it is needed. */
+    public DelayedProposals(Throttle throttle, BooleanSupplier saturated, ApplyPace pace, Runnable onDelayed) {
         this.pace = pace;
         this.throttle = throttle;
         this.saturated = saturated;
@@ -59,9 +57,7 @@ public final class DelayedProposals {
             runningBytes -= running.removeFirst().size();
         }
         throttle.onCompleted(before - running.size(), running.size());
-        if (pace != null) {
-            pace.onCompleted(before - running.size());
-        }
+        pace.onCompleted(before - running.size());
     }
 
     private boolean tryStart(PendingProposal proposal) {
@@ -71,10 +67,10 @@ public final class DelayedProposals {
             if (!throttle.isActive() && Throttle.exceedsMinimum(count, runningBytes)) {
                 throttle.onRefused(count, count, runningBytes);
             }
-        } else if (pace == null && !throttle.isActive()) {
+        } else if (!pace.isNeeded() && !throttle.isActive()) {
             return true;
         }
-        if (throttle.refuses(count, count, runningBytes) || (pace != null && !pace.admits(count))) {
+        if (throttle.refuses(count, count, runningBytes) || !pace.admits(count)) {
             return false;
         }
         running.add(proposal);

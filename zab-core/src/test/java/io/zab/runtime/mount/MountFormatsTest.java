@@ -82,7 +82,8 @@ class MountFormatsTest {
 
     @Test
     void snapshotSectionFormatIsStable() throws IOException {
-        MountSpec spec = new MountSpec(1, "sum", 2, Codec.longs(), new Constant(), new MountListener() {}, host -> {});
+        MountSpec spec =
+                new MountSpec(1, "sum", 2, Codec.longs(), new Constant(), new MountListener() {}, false, host -> {});
         MountTable table = new MountTable(null, List.of(spec), active -> {});
         table.apply(65_535, new Transaction(Zxid.of(1, 1), PeerId.of(1), Instant.EPOCH, ByteBuffer.wrap(SUM.encode())));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -15,17 +15,19 @@ class DelayedProposalsTest {
     private int counted;
     private final List<PendingProposal> submitted = new ArrayList<>();
     private final List<PendingProposal> atPeer = new ArrayList<>();
-    private DelayedProposals delayed = create(null);
+    private DelayedProposals delayed = create(false, 0);
 
-    private DelayedProposals create(ApplyPace pace) {
+    private DelayedProposals create(boolean sessions, long applyMicros) {
+        ApplyPace pace = new ApplyPace(
+                Duration.ofSeconds(1), () -> sessions, () -> applyMicros * 1_000, () -> millis * 1_000_000);
         return new DelayedProposals(
                 new Throttle(Duration.ofSeconds(1), () -> millis * 1_000_000), () -> saturated, pace, () -> counted++);
     }
 
-    /** Makes this a node with mounts that has not overflowed. */
+    /** Makes this a node with sessions that has not overflowed. */
     private void applyEachIn(long micros) {
         saturated = false;
-        delayed = create(new ApplyPace(Duration.ofSeconds(1), () -> micros * 1_000, () -> millis * 1_000_000));
+        delayed = create(true, micros);
     }
 
     private void submit(int count, Lane lane) {
@@ -82,7 +84,7 @@ class DelayedProposalsTest {
     }
 
     @Test
-    void nodeWithoutMountsThatHasNotOverflowedDelaysNothing() {
+    void nodeWithoutSessionsThatHasNotOverflowedDelaysNothing() {
         saturated = false;
         submit(5_000, Lane.DEFAULT);
         assertThat(atPeer).hasSize(5_000);

@@ -65,7 +65,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
         delayed = new DelayedProposals(
                 new Throttle(TIMEOUTS.followerTimeout(), host::clock),
                 permits::isThrottled,
-                new ApplyPace(TIMEOUTS.followerTimeout(), () -> COMMAND_NANOS, host::clock),
+                new ApplyPace(TIMEOUTS.followerTimeout(), () -> true, () -> COMMAND_NANOS, host::clock),
                 () -> {});
         recipes = new RecipeNode(this);
         Duration lease = TIMEOUTS.followerTimeout().multipliedBy(3);
