@@ -172,12 +172,11 @@ final class Connection implements Gateway.Accepted {
             return;
         }
         phase = Phase.ATTACHED;
+        List<View> all = gateway.publisher.add(this); // Sending may close the link, which removes it again.
         sendVersion();
         Clients clients = node.state().clients();
         long applied = Objects.requireNonNull(clients.get(id)).applied();
-        sendViews(
-                gateway.publisher.add(this),
-                views -> new Frame.Attached(id, node.state().zxid(), views, applied, clients.resultsOf(id)));
+        sendViews(all, views -> new Frame.Attached(id, node.state().zxid(), views, applied, clients.resultsOf(id)));
     }
 
     void sendVersion() {

@@ -369,6 +369,21 @@ class AccountsTest {
     // ---- Connections
 
     @Test
+    void linkThatClosesAtTheEndOfItsAttachIsForgotten() {
+        Gateway gateway = server.gateway();
+        List<Integer> attached = new ArrayList<>();
+        server.zab.process().observe(new StateListener() {
+            @Override
+            public void afterRecord() {
+                attached.addAll(server.recipes.state().clients().attachedTo(3));
+                server.suspended = !attached.isEmpty();
+            }
+        });
+        cluster.connect(3, "a");
+        assertThat(attached).isNotEmpty().noneMatch(gateway.publisher::serves);
+    }
+
+    @Test
     void fullServerEvictsFromTheLargestTokenUntilTheSharesAreEqual() {
         server.connectionsMax = 4;
         List<ScriptedClient> clients = Stream.of("a", "a", "a", "a", "a", "b", "b", "b")
