@@ -122,7 +122,8 @@ public interface WorkQueue<T> {
      * for a quorum, and continues by itself after a lost session.
      *
      * <p>While its handlers are quick, it takes up to 64 messages ahead, unless {@linkplain QueueOptions#countCrashes(boolean)
-     * crashes count as attempts}. A message's first crash is not counted if it was taken ahead and its handler had just begun or returned.
+     * crashes count as attempts}. A crash raises {@link Delivery#attempt()} for these messages, but uses up none of their
+     * attempts. Only the consumer's own handlers can cancel or reschedule them.
      *
      * @param concurrency the most handlers that run at once, apart from those abandoned after a timeout;
      *     1 to half of {@link Limits#CLAIMS_PER_SESSION}

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.node.console.Purge;
 import io.zab.recipes.internal.process.queue.QueueHandle;
 import io.zab.recipes.internal.process.queue.Traced;
+import io.zab.recipes.internal.state.queue.MessageTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -363,15 +364,69 @@ class TakingAheadTest {
     }
 
     @Test
-    void killCostsTheWaitingMessagesNoAttempt() {
+    void messagesThatAreHandledAgainAfterAKillShowAHigherAttempt() {
         warmUp();
+        cluster.node(2).connected = false;
+        handle(WARM + 20);
 
         kill();
         consume();
-        handle(MESSAGES);
+        handle(MESSAGES + 20);
 
-        assertThat(seen).isEqualTo(range(0, MESSAGES));
-        assertThat(attempts).containsOnly(1);
+        assertThat(seen.subList(WARM + 20, MESSAGES + 20)).isEqualTo(range(WARM, MESSAGES));
+        assertThat(attempts.subList(WARM + 20, WARM + 40)).containsOnly(2);
+        assertThat(attempts).endsWith(1);
+    }
+
+    @Test
+    void killLeavesAWaitingMessageAllItsAttempts() throws IOException {
+        bounds = bounds.maxAttempts(3).countCrashes(false);
+        cluster.node(3).stalled = true;
+        warmUp();
+        cluster.node(3).catchUpBySnapshot();
+        kill();
+
+        List<Integer> shown = new ArrayList<>();
+        while (stats().dead() == 0) {
+            Delivery<String> next = takeElsewhere();
+            shown.add(next.attempt());
+            cluster.await(next.nack(Duration.ZERO));
+        }
+
+        assertThat(shown).containsExactly(2, 3, 4);
+        DeadLetter<String> letter = cluster.await(queue(1).deadLetters(0, 1)).get(0);
+        assertThat(letter.crashes()).isZero();
+        cluster.await(queue(1).redrive(letter.id()));
+        assertThat(takeElsewhere().attempt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cancel", "cancelByKey", "rescheduleByKey", "take"})
+    void handlerCanStillChangeOrTakeTheNextMessage(String request) {
+        offer(WARM + 1);
+        long id = cluster.await(
+                queue(1).offer("" + offered++, OfferOptions.defaults().key("next")));
+        offer(100);
+        List<Boolean> results = new ArrayList<>();
+        special.put(
+                WARM,
+                delivery -> results.add(cluster.await(
+                        switch (request) {
+                            case "cancel" -> queue(2).cancel(id);
+                            case "cancelByKey" -> queue(2).cancelByKey("next");
+                            case "rescheduleByKey" -> queue(2).rescheduleByKey("next", HOUR);
+                            default ->
+                                queue(2).take(HOUR, Duration.ZERO)
+                                        .thenApply(next -> next.orElseThrow().id() == id);
+                        })));
+        consume();
+        handle(WARM);
+        commit();
+
+        handle(WARM + 2);
+
+        assertThat(results).containsExactly(true);
+        assertThat(seen).endsWith(WARM, WARM + 2);
     }
 
     @Test
@@ -396,9 +451,9 @@ class TakingAheadTest {
 
         kill();
 
-        assertThat(List.of(takeElsewhere(), takeElsewhere()))
-                .extracting(Delivery::attempt)
-                .containsExactly(2, 1);
+        var crashes = MessageTables.of(cluster.node(1).recipes.parts().queues()).crashes();
+        assertThat(crashes.get(takeElsewhere().id())).isEqualTo(1);
+        assertThat(crashes.get(takeElsewhere().id())).isNull();
     }
 
     @Test

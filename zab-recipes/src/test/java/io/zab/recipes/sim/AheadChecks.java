@@ -26,6 +26,7 @@ final class AheadChecks {
     /** The token of each message's last delivery that a handler saw. */
     private final Map<Long, Long> seen = new HashMap<>();
 
+    private final Map<Long, Long> redrivenAt = new HashMap<>();
     private final Set<Long> heldInCrash = new HashSet<>();
     private PersistentMap<Long, Long> crashesBefore = PersistentMap.empty();
 
@@ -33,7 +34,10 @@ final class AheadChecks {
         this.run = run;
     }
 
-    void onHandedOver(long id, long token) {
+    void onHandedOver(long id, long token, int attempt) {
+        long earlier = seen.getOrDefault(id, 0L);
+        boolean repeats = earlier < token && earlier > redrivenAt.getOrDefault(id, 0L);
+        run.check(!repeats || attempt > 1, "RepeatShowsAttempt", "message %d is in its first attempt again", id);
         seen.merge(id, token, Math::max);
     }
 
@@ -59,6 +63,7 @@ final class AheadChecks {
             Message next = after.messages().get(row.key());
             if (next == null || (old.status() == Message.Status.DEAD && next.status() != Message.Status.DEAD)) {
                 heldInCrash.remove(row.key());
+                redrivenAt.put(row.key(), entry.zxid());
             } else if (ahead.contains(old.taker()) && !next.taker().equals(old.taker())) {
                 onReturned(row.key(), old, after, command instanceof SessionCommand.Withdraw);
             } else if (ahead.contains(old.taker())

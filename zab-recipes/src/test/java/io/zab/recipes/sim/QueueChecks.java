@@ -94,9 +94,9 @@ final class QueueChecks {
         failed.add(List.of(id, token));
     }
 
-    void onHandedOver(long id, long token) {
+    void onHandedOver(long id, long token, int attempt) {
         attempts.onHandedOver(id, token);
-        ahead.onHandedOver(id, token);
+        ahead.onHandedOver(id, token, attempt);
     }
 
     void checkAllHandedOver() {

@@ -253,7 +253,7 @@ final class QueueWorkload implements RecipeWorkload {
 
     private void checkDelivery(SimNode node, Delivery<Long> delivery) {
         run.note(node.id(), "takes", delivery.toString());
-        log.onHandedOver(delivery.id(), delivery.token());
+        log.onHandedOver(delivery.id(), delivery.token(), delivery.attempt());
         String trace = ((Traced) delivery).trace();
         run.check(
                 trace.isEmpty() || trace.equals(QueueChecks.traceOf(delivery.value())),

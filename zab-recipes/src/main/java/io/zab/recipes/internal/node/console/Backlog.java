@@ -47,7 +47,7 @@ public record Backlog(String queue, QueueStats stats, long oldest, boolean full)
         for (var rows = tables.messages().iterator(); !wanted.isEmpty() && rows.hasNext(); ) {
             var row = rows.next();
             String queue = row.value().queue();
-            if (row.value().status() == Message.Status.READY && wanted.contains(queue)) {
+            if (wanted.contains(queue) && tables.reported(row.value()).status() == Message.Status.READY) {
                 long changed = tables.changeTime(row.key());
                 long since = changed != 0 ? changed : tables.offerTime(row.key());
                 if (since != 0) {

@@ -99,7 +99,7 @@ record QueueLists(RecipeNode node, boolean showsValues) {
                     case "retries" -> row.value().awaitsRetry();
                     default -> row.value().status() != Message.Status.DEAD || query.id() != 0;
                 })
-                .map(row -> message(tables, row.key(), row.value(), query.id() != 0));
+                .map(row -> message(tables, row.key(), tables.reported(row.value()), query.id() != 0));
     }
 
     private Row message(MessageTables tables, long id, Message message, boolean whole) {

@@ -57,8 +57,8 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
     final ConsumerOptions options;
     final MessageHandler<T> handler;
     final Pace pace;
+    final Consumers consumers;
     private final RecipeProcess process;
-    private final Consumers consumers;
     private final Scope scope;
     private final int concurrency;
     private final HandlerThreads threads;
@@ -187,6 +187,11 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
             warn(cause);
             process.scheduler().after(RETRY_NANOS, this::resume);
         }
+        prefetch.giveBack();
+    }
+
+    void stopTakingAhead() {
+        prefetch.onNoBacklog();
         prefetch.giveBack();
     }
 

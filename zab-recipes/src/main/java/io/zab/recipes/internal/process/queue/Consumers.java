@@ -7,14 +7,18 @@ import io.zab.recipes.internal.process.StateListener;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** The consumers of one process that have not finished stopping. All methods run under the monitor. */
+/** The consumers of one process that have not finished stopping. The monitor guards its state. */
 public final class Consumers implements StateListener {
     /** Bounds the memory, the claims and the request permits that all consumers together use to take ahead. */
     private static final int AHEAD_MAX = 256;
 
     private final RecipeProcess process;
     private final Set<ConsumerLoop<?>> running = new LinkedHashSet<>();
+    /** The consumer whose handler the thread is running. */
+    final ThreadLocal<@Nullable ConsumerLoop<?>> handling = new ThreadLocal<>();
+
     private int version;
     private int ahead;
 
@@ -38,6 +42,17 @@ public final class Consumers implements StateListener {
 
     void countAhead(int change) {
         ahead += change;
+    }
+
+    /**
+     * Lets a handler cancel, reschedule or take the messages behind its own: those that its consumer took ahead go back
+     * before the request. The caller need not hold the monitor.
+     */
+    void beforeRequestForReadyMessage(String queue) {
+        ConsumerLoop<?> own = handling.get();
+        if (own != null && own.queueName().equals(queue)) {
+            process.runLocked(own::stopTakingAhead);
+        }
     }
 
     void remove(ConsumerLoop<?> consumer) {

@@ -248,6 +248,7 @@ final class HandlerRun<T> {
         Outcome outcome = Outcome.UNDECODABLE;
         String cause = "";
         try {
+            consumer.consumers.handling.set(consumer);
             // A codec may keep the array, and the handler may then change it.
             T value = consumer.codec.decode(message.value().clone());
             outcome = Outcome.FAILED;
@@ -261,6 +262,7 @@ final class HandlerRun<T> {
                 LOG.warn("Cannot {} message {} of {} in attempt {}", step, id, queue.label(), message.attempts(), t);
             }
         } finally {
+            consumer.consumers.handling.remove();
             Decision result = decisionFor(outcome, cause);
             process.runLocked(() -> onHandlerEnded(result));
         }

@@ -156,6 +156,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Boolean> cancel(long id) {
+        consumers.beforeRequestForReadyMessage(name);
         return process.submit(null, new OwnBoundsCommand.Cancel(name, id), Boolean.class::cast);
     }
 
@@ -191,6 +192,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     private PreparedChange prepare(KeyChange change) {
         Checks.require(Checks.name("key", Objects.requireNonNull(change.key(), "key")));
+        consumers.beforeRequestForReadyMessage(name);
         return new PreparedChange(requests, order, change);
     }
 
@@ -201,6 +203,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait) {
+        consumers.beforeRequestForReadyMessage(name);
         Take take = new Take(Checks.nanos(lease), Checks.nanos(wait));
         Refusal refusal = Checks.lease(take.leaseNanos);
         return refusal != null ? ZabFuture.failed(refusal.toException()) : take.start();

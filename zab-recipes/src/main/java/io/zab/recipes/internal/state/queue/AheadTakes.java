@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 /**
  * The leases that consumers took ahead of their handlers, until they begin. A part of mount version 5.
  *
- * <p>Such a message is reported as ready, and a crash costs it nothing. A handler may have seen it all the same, because
- * the consumer does not wait for a record before the call. So a message that was held during a crash is never taken
- * ahead again, and at most one of its crashes goes uncounted.
+ * <p>Such a message is reported as ready, and a crash counts toward none of its limits. A handler may have seen it all the
+ * same, because the consumer does not wait for a record before the call. So its later deliveries show a higher attempt,
+ * and it is never taken ahead again. At most one of its crashes goes uncounted.
  */
 public final class AheadTakes extends RecipeState<TakeAhead> {
     /** @param purged whether the message is deleted if it returns before it has begun */
@@ -25,6 +25,8 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
 
     private final QueueState queues;
     private final Table<ClaimId, Row> takes = new Table<>(ClaimId.CODEC, Codec.records(Row.class), (take, row) -> 0);
+    /** The set of the messages that were ahead during a crash: the values are 0. */
+    private final Table<Long, Long> heldInCrash = new Table<>(Codec.longs(), Codec.longs(), (id, none) -> 0);
 
     AheadTakes(ReplicatedState state, QueueState queues) {
         super(state, TakeAhead.class);
@@ -52,7 +54,22 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
         Message message = queues.messages().get(id);
         return message != null
                 && message.value().length <= TakeAhead.VALUE_BYTES_MAX
-                && !queues.attempts.wasHeldInCrash(id);
+                && queues.attempts.crashes(id) == 0
+                && heldInCrash.get(id) == null;
+    }
+
+    /** Returns the message as its consumer sees it. Attempt 1 must mean that no handler has seen it before. */
+    Message asDelivered(long id, Message leased) {
+        return heldInCrash.get(id) == null ? leased : leased.leasedTo(leased.taker(), leased.token());
+    }
+
+    void onCrashed(long id) {
+        heldInCrash.put(id, 0L);
+    }
+
+    /** The message has left the queue, or was redriven. */
+    void forget(long id) {
+        heldInCrash.remove(id);
     }
 
     boolean covers(Message leased) {
@@ -87,7 +104,7 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
 
     @Override
     protected List<Table<?, ?>> tables() {
-        return List.of(takes);
+        return List.of(takes, heldInCrash);
     }
 
     @Override

@@ -41,7 +41,6 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     record Isolation(boolean draining, long confirmedToken) {}
 
     private final QueueState queues;
-    /** 0 for a message whose only crash was not counted; see {@link AheadTakes}. */
     private final Table<Long, Long> crashes = new Table<>(Codec.longs(), Codec.longs(), (id, count) -> 0);
 
     private final Table<Long, Isolation> isolations =
@@ -102,10 +101,6 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
         return count == null ? 0 : count.intValue();
     }
 
-    boolean wasHeldInCrash(long id) {
-        return crashes.get(id) != null;
-    }
-
     MessageTables view() {
         return new MessageTables(
                 queues.messages(),
@@ -114,7 +109,8 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
                 queues.history.offerTimes.rows(),
                 queues.history.deaths.rows(),
                 queues.notes.notes.rows(),
-                queues.notes.texts.table.rows());
+                queues.notes.texts.table.rows(),
+                queues.ahead.covered());
     }
 
     boolean isIsolated(long id) {
@@ -173,10 +169,6 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
         queues.ahead.remove(take);
     }
 
-    void onCrashedAhead(long id) {
-        crashes.put(id, 0L);
-    }
-
     /** @param lastAttempt whether one more crash, even of a neighbour, would make the message a dead letter */
     void onCrashed(long id, boolean lastAttempt) {
         crashes.put(id, crashes(id) + 1L);
@@ -210,6 +202,7 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     void forget(long id) {
         endIsolation(id);
         crashes.remove(id);
+        queues.ahead.forget(id);
         causes.remove(id);
     }
 

@@ -4,6 +4,7 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.format.Message;
 import io.zab.recipes.internal.state.queue.MessageNotes.Note;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * All messages with their histories, by id. Immutable, so it can be searched without the monitor. From mount version 5 on,
@@ -16,10 +17,16 @@ public record MessageTables(
         PersistentMap<Long, Long> offerTimes,
         PersistentMap<Long, MessageHistory.Death> deaths,
         PersistentMap<Long, Note> notes,
-        PersistentMap<Long, String> texts) {
+        PersistentMap<Long, String> texts,
+        Predicate<Message> isAhead) {
     /** The caller holds the monitor. */
     public static MessageTables of(QueueState queues) {
         return queues.attempts.view();
+    }
+
+    /** Returns the message as an operator sees it: ready while it is {@linkplain AheadTakes taken ahead}. */
+    public Message reported(Message stored) {
+        return isAhead.test(stored) ? stored.unleased(Message.Status.READY, stored.attempts() - 1) : stored;
     }
 
     /** Returns the Unix milliseconds of a message's offer; 0 if that preceded mount version 4. */

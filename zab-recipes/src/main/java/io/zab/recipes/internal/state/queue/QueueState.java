@@ -362,7 +362,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         }
         Message message = messages.require(id);
         if (ahead.covers(message)) {
-            attempts.onCrashedAhead(id);
+            ahead.onCrashed(id);
         }
         if (limits.isUnseen(message) || ahead.covers(message)) {
             undoLease(id);

@@ -22,7 +22,7 @@ public final class QueueViews {
         Message message = Objects.requireNonNull(queues.messages().get(id));
         return new View.Taken(
                 id,
-                message,
+                queues.ahead.asDelivered(id, message),
                 queues.attempts.crashes(id),
                 queues.attempts.isIsolated(id),
                 queues.limits.covers(message),

@@ -8,6 +8,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.zab.Codec;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.ClaimId;
+import io.zab.recipes.internal.format.Message;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.TakeAhead;
+import io.zab.recipes.internal.process.Claim;
+import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -34,6 +41,33 @@ class QueueListsTest {
 
     private Object ofQueue(String member) {
         return queue.rows("queues").get(0).get(member);
+    }
+
+    @Test
+    void messageThatIsTakenAheadIsListedAsReadyAndHasAnAge() {
+        long id = queue.offer();
+        cluster.leaderTime = LATER;
+        queue.offer();
+        RecipeProcess process = queue.node.process();
+        process.runLocked(() -> process.claims().add(new Claim(process) {
+            @Override
+            protected byte[] command(ClaimId claim) {
+                return Records.encode(new TakeAhead(claim, "mails", QueueCommand.Bounds.DEFAULTS, HOUR.toNanos()));
+            }
+
+            @Override
+            protected void refresh() {}
+
+            @Override
+            protected void fail(Throwable failure) {}
+        }));
+        cluster.advance(SECOND);
+
+        assertThat(queue.node.parts().queues().messages().get(id).status()).isEqualTo(Message.Status.LEASED);
+        assertThat(ofQueue("oldest")).isEqualTo(OFFERED.toString());
+        assertThat(queue.rows("messages").get(0))
+                .containsEntry("state", "ready")
+                .containsEntry("attempts", 0);
     }
 
     @Test
