@@ -38,7 +38,7 @@ final class NamedTests {
         String expected = Files.readString(scenario);
         try {
             return new Scenario(expected).play().equals(expected) ? 0 : 1;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             return 1; // An invariant, an expectation or an internal check failed.
         }
     }
