@@ -284,7 +284,7 @@ class ArchitectureTest {
                         MESSAGE, Set.of(),
                         TRANSPORT, Set.of(),
                         COLLECT, Set.of("io.zab.recipes", "io.zab.zookeeper"),
-                        CONCURRENT, Set.of("io.zab.recipes", "io.zab.testkit"),
+                        CONCURRENT, Set.of("io.zab.recipes", "io.zab.testkit", "io.zab.transport.netty"),
                         PROTOCOL, Set.of("io.zab.testkit"),
                         STORAGE, Set.of("io.zab.testkit")));
         assertThat(module.isOpen()).isFalse();

@@ -13,6 +13,7 @@ import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
+import io.zab.testkit.duty.ChangeOutcomes;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
@@ -164,7 +165,7 @@ sealed interface Event {
     record Changed(ChangeOutcome outcome) implements Event {
         @Override
         public void tell(Model model, ModelPeer peer) {
-            model.voterSets().finished(model.voterSets().requests().get(0), outcome);
+            ChangeOutcomes.report(model, model.voterSets().requests().get(0), outcome);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.zab.testkit.model;
 
 import io.zab.PeerId;
-import io.zab.protocol.ChangeOutcome;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -24,14 +23,7 @@ public record ModelChange(
     public enum Result {
         APPLIED,
         NOT_APPLIED,
-        UNKNOWN;
-
-        /** Returns the result that a peer's outcome stands for. */
-        public static Result of(ChangeOutcome outcome) {
-            return outcome instanceof ChangeOutcome.Applied
-                    ? APPLIED
-                    : outcome instanceof ChangeOutcome.NotApplied ? NOT_APPLIED : UNKNOWN;
-        }
+        UNKNOWN
     }
 
     /** Returns the voters that this change makes of {@code voters}. */

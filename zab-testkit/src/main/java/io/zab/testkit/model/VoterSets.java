@@ -1,7 +1,6 @@
 package io.zab.testkit.model;
 
 import io.zab.PeerId;
-import io.zab.protocol.ChangeOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -75,12 +74,9 @@ public final class VoterSets {
     }
 
     /** Records the outcome that a peer reports, and has the invariants check it. */
-    public void finished(ModelChange change, ChangeOutcome outcome) {
+    public void finished(ModelChange change, ModelChange.Result result, Set<PeerId> voters) {
         finished(change);
-        Set<PeerId> voters = outcome instanceof ChangeOutcome.Applied applied
-                ? applied.members().voters()
-                : Set.of();
-        model.listeners().changed(change, ModelChange.Result.of(outcome), voters);
+        model.listeners().changed(change, result, voters);
     }
 
     void crashed(ModelPeer peer) {

@@ -3,6 +3,7 @@ package io.zab.testkit.sim;
 import io.zab.PeerId;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
+import io.zab.testkit.duty.ChangeOutcomes;
 import io.zab.testkit.model.ModelChange;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
@@ -84,8 +85,8 @@ public final class SimChanges {
                 process.id(),
                 "CHANGED",
                 request.change + " " + outcome,
-                ModelChange.Result.of(outcome).ordinal());
-        environment.model().voterSets().finished(request.change, outcome);
+                ChangeOutcomes.resultOf(outcome).ordinal());
+        ChangeOutcomes.report(environment.model(), request.change, outcome);
         request.caller.accept(outcome);
     }
 }

@@ -36,6 +36,7 @@ class NettyArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.zab",
+                        "io.zab.concurrent",
                         "io.zab.message",
                         "io.zab.transport",
                         OURS + "..",
