@@ -14,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** A JVM with one client that holds a lock, runs a job every second and keeps asking for a free lock. */
 public final class Bystander implements AutoCloseable {
@@ -40,13 +41,14 @@ public final class Bystander implements AutoCloseable {
         }
     }
 
-    /** Takes the lock, and begins to measure for this time. */
-    void begin(Duration time) throws Exception {
-        Servers.ask(jvm, String.valueOf(time.toMillis()));
+    /** Takes the lock, and begins to measure. */
+    void begin() throws Exception {
+        Servers.ask(jvm, "begin");
     }
 
-    Result awaitResult(Duration time) throws Exception {
-        return JSON.fromJson(jvm.receive(Waits.LIMIT.plus(time)), Result.class);
+    /** @param time how long the load lasted, which determines the runs that were due */
+    Result end(Duration time) throws Exception {
+        return JSON.fromJson(Servers.ask(jvm, String.valueOf(time.toMillis())), Result.class);
     }
 
     @Override
@@ -54,7 +56,7 @@ public final class Bystander implements AutoCloseable {
         jvm.close();
     }
 
-    /** Takes the system and the port. A request is a time in milliseconds. A failed call ends this JVM. */
+    /** Takes the system and the port. Requests begin and end a measurement in turn. A failed call ends this JVM. */
     public static void main(String[] arguments) {
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();
         ChildJvm.listenToParent(requests::add);
@@ -65,7 +67,8 @@ public final class Bystander implements AutoCloseable {
             Waits.until("the job has run", () -> !runs.isEmpty());
             ChildJvm.reply("ready");
             while (true) {
-                ChildJvm.reply(JSON.toJson(measure(tenant, runs, Long.parseLong(requests.take()))));
+                requests.take();
+                ChildJvm.reply(JSON.toJson(measure(tenant, runs, requests)));
             }
         } catch (Throwable e) {
             e.printStackTrace(System.err);
@@ -73,21 +76,23 @@ public final class Bystander implements AutoCloseable {
         }
     }
 
-    private static Result measure(Tenant tenant, NavigableSet<Long> runs, long millis) throws Exception {
+    private static Result measure(Tenant tenant, NavigableSet<Long> runs, BlockingQueue<String> requests)
+            throws Exception {
         Grant held = tenant.acquire("held");
         long began = System.currentTimeMillis();
         ChildJvm.reply("measuring");
         List<Double> probes = new ArrayList<>();
+        String millis;
         do {
             long asked = System.nanoTime();
             Grant free = tenant.acquire("free");
             probes.add((System.nanoTime() - asked) / 1e6);
             free.release();
-            Thread.sleep(PROBE_GAP_MILLIS);
-        } while (System.currentTimeMillis() < began + millis);
+            millis = requests.poll(PROBE_GAP_MILLIS, TimeUnit.MILLISECONDS);
+        } while (millis == null);
 
         long first = began / 1_000 + 1;
-        long last = Math.max(first, (began + millis) / 1_000);
+        long last = Math.max(first, (began + Long.parseLong(millis)) / 1_000);
         // A run that is only late does not count as missed.
         Waits.until("the job runs again", () -> runs.last() >= last);
         int due = (int) (last - first + 1);

@@ -91,27 +91,35 @@ final class Isolation {
     private static Measurement measure(Case each, Product system, Voters voters, Bystander bystander, Duration time)
             throws Exception {
         if (each.work == null) {
-            bystander.begin(time.dividedBy(4));
-            return new Measurement(bystander.awaitResult(time), true, "none");
+            bystander.begin();
+            Thread.sleep(time.toMillis() / 4);
+            return new Measurement(bystander.end(time.dividedBy(4)), true, "none");
         }
         int port = each == Case.DISTANT_VOTER ? voters.leaderPort() : voters.firstPort();
         try (Neighbours neighbours = new Neighbours(system, port, each.work)) {
-            bystander.begin(time);
+            bystander.begin();
+            long began = System.nanoTime();
             neighbours.start();
-            if (each == Case.SLOW_VOTER) {
-                slowDown(voters.otherFollower(), time);
-            } else {
-                Thread.sleep(time.toMillis());
+            letRun(each, voters, time.dividedBy(2));
+            long halfway = neighbours.completed();
+            letRun(each, voters, time.dividedBy(2));
+            if (each == Case.DEPLOY) {
+                neighbours.awaitReplicas();
             }
             long completed = neighbours.completed();
             return new Measurement(
-                    bystander.awaitResult(Duration.ZERO),
-                    completed > 0,
+                    bystander.end(each == Case.DEPLOY ? Duration.ofNanos(System.nanoTime() - began) : time),
+                    each == Case.DEPLOY || completed > halfway,
                     String.format(Locale.ROOT, "%,d %s", completed, each.work.unit));
         }
     }
 
-    private static void slowDown(ChildJvm voter, Duration time) throws Exception {
+    private static void letRun(Case each, Voters voters, Duration time) throws Exception {
+        if (each != Case.SLOW_VOTER) {
+            Thread.sleep(time.toMillis());
+            return;
+        }
+        ChildJvm voter = voters.otherFollower();
         for (long began = System.nanoTime(); System.nanoTime() - began < time.toNanos(); ) {
             voter.pause();
             Thread.sleep(FROZEN_MILLIS);
@@ -136,9 +144,9 @@ final class Isolation {
         runner.attempt(system.label, () -> {
             if (system == Product.ZAB && result.suffered()) {
                 throw new IllegalStateException("The bystander suffered in the case " + each.label() + ": " + result);
-            } else if (system == Product.ZAB && !measurement.loaded()) {
-                throw new IllegalStateException("The neighbours did no work in the case " + each.label()
-                        + ", so it shows nothing. Raise --case-seconds, or use an idle machine");
+            } else if (!measurement.loaded()) {
+                throw new IllegalStateException("The neighbours did no work in the second half of the case "
+                        + each.label() + ", so it shows nothing. Raise --case-seconds, or use an idle machine");
             }
         });
     }

@@ -71,12 +71,20 @@ public final class Neighbours implements AutoCloseable {
         return Long.parseLong(Servers.ask(jvm, "count"));
     }
 
+    /** Waits until every replica of a deploy has joined its jobs. Fails if they stop making progress. */
+    void awaitReplicas() throws Exception {
+        for (long joined = completed(); joined < DEPLOY_THREADS * REPLICAS_PER_THREAD; joined = completed()) {
+            long before = joined;
+            Waits.until("more than " + before + " replicas have joined", () -> completed() > before);
+        }
+    }
+
     @Override
     public void close() {
         jvm.close();
     }
 
-    /** Takes the system, the port and the work. The first request starts the work, and the second asks for its count. */
+    /** Takes the system, the port and the work. The first request starts the work, and later ones ask for its count. */
     public static void main(String[] arguments) {
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();
         ChildJvm.listenToParent(requests::add);
@@ -90,14 +98,30 @@ public final class Neighbours implements AutoCloseable {
             ChildJvm.reply("ready");
             requests.take();
             for (Callable<?> task : tasks) {
-                var unused = Waits.inThread("neighbour", task);
+                var unused = Waits.inThread("neighbour", () -> haltOnFailure(task));
             }
-            requests.take();
-            ChildJvm.reply(completed.toString());
+            while (true) {
+                requests.take();
+                ChildJvm.reply(completed.toString());
+            }
         } catch (Throwable e) {
-            e.printStackTrace(System.err);
-            Runtime.getRuntime().halt(1);
+            halt(e);
         }
+    }
+
+    /** A task that failed silently would lighten the load. */
+    private static boolean haltOnFailure(Callable<?> task) {
+        try {
+            task.call();
+        } catch (Throwable e) {
+            halt(e);
+        }
+        return true;
+    }
+
+    private static void halt(Throwable cause) {
+        cause.printStackTrace(System.err);
+        Runtime.getRuntime().halt(1);
     }
 
     private static List<Callable<?>> prepare(Product system, int port, Work work, LongAdder completed)

@@ -29,6 +29,14 @@ class IsolationTest {
         assertThat(status).isEqualTo(out.toString().contains("| zab | 0 | 0 of 3 |") ? 0 : 1);
     }
 
+    @Test
+    @Tag("long")
+    void measuresUntilEveryReplicaOfTheDeployHasJoined() {
+        run("--rows=ISOLATION", "--cases=DEPLOY", "--systems=ZAB", "--case-seconds=1");
+
+        assertThat(out.toString()).containsPattern("\\| deploy \\| zab \\|.* \\| 250 replicas");
+    }
+
     private int run(String... arguments) {
         PrintWriter writer = new PrintWriter(out);
         return new CommandLine(new ClientsCommand())
