@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.recipes.internal.ScriptedClient;
 import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Origin;
+import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.command.BudgetCommand;
 import io.zab.recipes.internal.node.gateway.Rights;
 import io.zab.recipes.internal.process.Engine;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +65,18 @@ class TokenIsolationTest {
         lock(start(earlier, "orders", "old").zab, "old:a");
         Engine next = start(later, "orders", "new").zab;
         assertThatThrownBy(() -> lock(next, "new:a")).hasMessageContaining("would not exclude each other");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old new, new, true", "old, old new, true", "old, new, false"})
+    void instanceLearnsOfARefusedNamespaceBeforeItsFirstClaim(String earlier, String later, boolean refused) {
+        lock(start(earlier, "orders", "old").zab, "old:a");
+        Engine next = start(later, "orders", "new").zab;
+        Query query = new Query.NamespaceConflict(0, next.process().application());
+        Supplier<Answer> readiness = () -> next.process().views().recent(query, Duration.ofSeconds(1));
+        var unused = readiness.get(); // This sends the query.
+        cluster.advance(Duration.ofMillis(50));
+        assertThat(readiness.get().refusal() != null).isEqualTo(refused);
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
+import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Application;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.format.Peers;
+import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.command.Announce;
 import java.util.Comparator;
@@ -93,11 +95,19 @@ public final class Applications extends RecipeState<Announce> {
                 .orElse(null);
     }
 
-    /** Like {@link #checkNamespace(long)}, but also predicts the result for a session that has not announced itself. */
-    public @Nullable Refusal checkNamespace(long session, Application application) {
-        return rows.get(session) != null
-                ? checkNamespace(session)
-                : findConflict(new Row(application, Long.MAX_VALUE), List.of()).orElse(null);
+    /**
+     * Like {@link #checkNamespace}, but also predicts the result for a session that has not announced itself.
+     *
+     * @param client the client that asks; 0 for a node
+     */
+    public Answer answer(Query.NamespaceConflict ask, int client) {
+        Row own = rows.get(ask.session());
+        List<String> listed = state.clients().namespacesOf(client);
+        Refusal conflict = own != null && own.application().equals(ask.application())
+                ? checkNamespace(ask.session())
+                : findConflict(new Row(ask.application(), Long.MAX_VALUE), listed)
+                        .orElse(null);
+        return conflict == null ? Answer.of(0) : Answer.refused(conflict);
     }
 
     /** @param listed the namespaces that the session's token lists */

@@ -45,10 +45,7 @@ public final class Queries {
         } else if (query instanceof Query.UsedBytes) {
             return Answer.of(state.usedBytes());
         } else if (query instanceof Query.NamespaceConflict ask) {
-            Applications applications = state.applications();
-            long own = applications.of(ask.session()).equals(ask.application()) ? ask.session() : 0;
-            Refusal conflict = applications.checkNamespace(own, ask.application());
-            return conflict == null ? Answer.of(0) : Answer.refused(conflict);
+            return state.applications().answer(ask, 0);
         } else if (query instanceof Query.Versions ask) {
             return ConfigViews.versions(parts.config(), ask);
         }

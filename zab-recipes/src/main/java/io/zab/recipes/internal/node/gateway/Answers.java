@@ -169,6 +169,8 @@ final class Answers {
             return fromStore(question, ConfigViews.changes(store(), changes));
         } else if (query instanceof Query.Entries entries) {
             return fromStore(question, ConfigViews.entries(store(), entries));
+        } else if (query instanceof Query.NamespaceConflict ask) {
+            return Source.of(question, node.state().applications().answer(ask, connection.id()), () -> 0);
         }
         return Source.of(question, node.answer(query), LargeAnswer.retainedRows(node, query));
     }
