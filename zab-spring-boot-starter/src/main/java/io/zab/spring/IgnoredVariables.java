@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.embedded.internal.Values;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +31,7 @@ final class IgnoredVariables {
         return Stream.of(environment.getSystemEnvironment(), environment.getSystemProperties())
                 .map(Map::keySet)
                 .flatMap(Set::stream)
-                .filter(name -> name.matches("(?i)zab[._].*") && !known.contains(letters(name)))
+                .filter(name -> Values.isSetting(name, "") && !known.contains(letters(name)))
                 .filter(name -> !name.matches(SASL_USER) && !name.matches(QUEUE_BOUND))
                 .sorted()
                 .toList();

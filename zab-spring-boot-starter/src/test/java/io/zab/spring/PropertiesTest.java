@@ -260,7 +260,18 @@ class PropertiesTest {
             @Override
             public Map<String, Object> getSystemEnvironment() {
                 return Map.of(
-                        "ZAB_DATA_DIR", "", "ZAB_TLS_SHAREDKEY", "", "ZAB_PEERS_0_", "", "ZAB_LEASE", "", "ZABBIX", "");
+                        "ZAB_DATA_DIR",
+                        "",
+                        "ZAB_TLS_SHAREDKEY",
+                        "",
+                        "ZAB_PEERS_0_",
+                        "",
+                        "ZAB_LEASE",
+                        "",
+                        "ZABBIX",
+                        "",
+                        "ZAB_JAVA_OPTS",
+                        "");
             }
 
             @Override

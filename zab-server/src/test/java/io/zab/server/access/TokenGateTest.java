@@ -59,7 +59,8 @@ class TokenGateTest {
             POST /locks/a /jobs/a/trigger /jobs/a/pause /jobs/a/resume /config/rollback/a/b /work/a/workers | write
             POST /queues/take /queues/a/ack/b /queues/a/nack/b /queues/a/extend/b /queues/a/dead/1 | write
             POST /queues/a/take | all
-            GET /live/console.js /live/views.js /live/dialog.js | open
+            GET /live/console.js /live/views.js /live/memory.js /live/dialog.js | open
+            POST /console/retry /console/redrive-all /console/discard-all | write
             GET /console/jobs /console/purge/counters | read
             POST /console/purge/counters | admin
             POST /console/budget /console/quota | admin
