@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * after the last one. The records are arbitrary commands of every kind, including malformed ones. Version 3 also has
  * the logs of scenarios with runs that are given back, crashes of consumers and timed offers. Its second fixture
  * has applications, owners of jobs, and a leader's clock that advances, so that holds have grant times. Version 4 has
- * scenarios with delivery limits and owners that lapse.
+ * scenarios with delivery limits and owners that lapse. Version 5 has retries, dead letters, changes by key, traces and
+ * takes ahead, and half of its runs upgrade from version 4 midway.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {
@@ -42,7 +43,7 @@ class StoredFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000"})
+    @CsvSource({"1, 0", "2, 0", "3, 0", "3-applications, 1000", "4, 1000", "5, 1000"})
     void storedLogsReplayToTheirStoredSnapshots(String version, long millisPerRecord) throws IOException {
         try (DataInputStream in = new DataInputStream(
                 new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {

@@ -31,6 +31,7 @@ public final class AheadTakes extends RecipeState<TakeAhead> {
     AheadTakes(ReplicatedState state, QueueState queues) {
         super(state, TakeAhead.class);
         this.queues = queues;
+        state.addOverhead(heldInCrash, AttemptState.CRASH_ROW_BYTES);
     }
 
     /** A message is ready only while no waiting take may have it, so this take gets the one that is checked here. */

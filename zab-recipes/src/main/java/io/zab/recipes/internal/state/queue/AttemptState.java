@@ -31,7 +31,7 @@ public final class AttemptState extends RecipeState<AttemptCommand> {
     /** This much of a cause is not charged, because a message must be able to die while the state is full. */
     private static final int FREE_CAUSE_CHARS = MessageNotes.SHORT_CAUSE_CHARS;
 
-    private static final int CRASH_ROW_BYTES = 64;
+    static final int CRASH_ROW_BYTES = 64;
     private static final int ISOLATION_ROW_BYTES = 88;
 
     /**

@@ -8,7 +8,10 @@ import io.zab.Codec;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.Charges;
+import io.zab.recipes.internal.format.ClaimId;
 import io.zab.recipes.internal.format.command.BudgetCommand;
+import io.zab.recipes.internal.format.command.QueueCommand;
+import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.OfferOptions;
@@ -119,6 +122,22 @@ class FailuresWhenFullTest {
         }
         assertThat(old.usedBytes()).isLessThan(1_000);
         assertThat(queue.stats()).isEqualTo(new QueueStats(0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void crashOfAMessageThatWasTakenAheadCountsAgainstTheHeap() {
+        FailingQueue queue = new FailingQueue(cluster, 2);
+        queue.offerAndFail(HOUR, "Timeout");
+        queue.offer();
+        long before = state.overhead();
+        ClaimId claim = new ClaimId(queue.node.process().session().id(), 1_000);
+        var take = new TakeAhead(claim, "mails", QueueCommand.Bounds.DEFAULTS, 1_000_000_000L);
+        assertThat(cluster.await(queue.node.process().submit(null, take, Boolean.class::cast)))
+                .isTrue();
+
+        cluster.advance(Duration.ofSeconds(3));
+
+        assertThat(state.overhead()).isGreaterThan(before);
     }
 
     @Test
