@@ -3,8 +3,10 @@ package io.zab.recipes.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
+import io.zab.MountHost;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.TakeAhead;
 import io.zab.recipes.internal.node.console.Purge;
 import io.zab.recipes.internal.process.queue.QueueHandle;
@@ -19,6 +21,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,6 +145,26 @@ class TakingAheadTest {
 
     private static List<Integer> range(int from, int to) {
         return IntStream.range(from, to).boxed().toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void handlerSeesTheQueueInOrderAlthoughSuspicionsRefuseItsTakes(int seed) {
+        Random random = new Random(seed);
+        byte[] suspect = Records.encode(new SessionCommand.Suspect(2));
+        offer(MESSAGES);
+        consume();
+        for (int steps = 0; seen.size() < MESSAGES; steps++) {
+            assertThat(steps).as("steps after %s", seen).isLessThan(20_000);
+            handlerTime = Duration.ofMillis(random.nextInt(8) == 0 ? 20 : 0);
+            cluster.node(2).connected = random.nextBoolean();
+            if (random.nextInt(8) == 0) {
+                cluster.node(1).propose(suspect, MountHost.Lane.CONTROL, HOUR, (result, failure) -> {});
+            }
+            step();
+        }
+
+        assertThat(seen).isEqualTo(range(0, MESSAGES));
     }
 
     @Test

@@ -50,6 +50,11 @@ public abstract class Claim {
 
     /** The command was applied, but the state has no such claim now. By default it is submitted again. */
     protected void onMissing() {
+        retry();
+    }
+
+    /** The command left no claim in the state. By default it is submitted again, behind the process's later claims. */
+    protected void retry() {
         process.claims().resubmit(this);
     }
 

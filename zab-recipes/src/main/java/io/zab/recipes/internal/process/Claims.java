@@ -152,11 +152,11 @@ public final class Claims {
                             ? new NodeClosedException("Not granted: the node has stopped")
                             : failure);
         } else if (result instanceof Refusal suspected && suspected.cause() == Refusal.Cause.SESSION_SUSPECTED) {
-            resubmit(claim);
+            claim.retry();
         } else if (Boolean.FALSE.equals(result) && mayHaveOvertakenRelease(claim)) {
             process.scheduler().after(Outbox.RETRY_NANOS, () -> {
                 if (sent.containsKey(id)) {
-                    resubmit(claim);
+                    claim.retry();
                 }
             });
         } else if (result instanceof Refusal refusal) {

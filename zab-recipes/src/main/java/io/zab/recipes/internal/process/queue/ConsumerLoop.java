@@ -262,6 +262,18 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
             }
         }
 
+        /** Behind the takes ahead, it would get a later message but start it first. It leaves its slot to them instead. */
+        @Override
+        protected void retry() {
+            if (prefetch.size() == 0) {
+                super.retry();
+            } else {
+                takes.remove(this);
+                process.claims().forget(this);
+                advance();
+            }
+        }
+
         @Override
         protected void onRefused(Refusal refusal) {
             if (run != null || refusal.cause() != Refusal.Cause.OTHER_BOUNDS) {

@@ -207,6 +207,13 @@ final class Prefetch<T> {
             consumer.advance();
         }
 
+        /** A take is never sent again, because the takes must stay in the order of the log. */
+        @Override
+        protected void retry() {
+            process.claims().forget(this);
+            onUnavailable();
+        }
+
         /** If the cause lasts, the next ordinary take reports it. */
         @Override
         protected void onRefused(Refusal refusal) {
