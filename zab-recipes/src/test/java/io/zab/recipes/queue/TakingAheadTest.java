@@ -423,6 +423,22 @@ class TakingAheadTest {
         assertThat(takeElsewhere().attempt()).isEqualTo(1);
     }
 
+    @Test
+    void killWhileAheadDoesNotCountTowardsTheMaxAttemptsOfALaterTake() {
+        warmUp();
+        kill();
+        long id = takeElsewhere().id();
+        cluster.restart(3);
+        cluster.advance(SESSION_END);
+        bounds = bounds.maxAttempts(2);
+
+        Delivery<String> last = takeElsewhere();
+
+        assertThat(last.id()).isEqualTo(id);
+        assertThat(last.attempt()).isEqualTo(2);
+        assertThat(stats().dead()).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"cancel", "cancelByKey", "rescheduleByKey", "take"})
     void handlerCanStillChangeOrTakeTheNextMessage(String request) {

@@ -20,12 +20,15 @@ public final class QueueViews {
             return new View.Present(claim);
         }
         Message message = Objects.requireNonNull(queues.messages().get(id));
+        boolean limited = queues.limits.covers(message);
+        // The process compares a limited take's attempt with maxAttempts, so a later attempt shows only those that
+        // count.
         return new View.Taken(
                 id,
-                queues.ahead.asDelivered(id, message),
+                limited && message.attempts() > 1 ? message : queues.ahead.asDelivered(id, message),
                 queues.attempts.crashes(id),
                 queues.attempts.isIsolated(id),
-                queues.limits.covers(message),
+                limited,
                 true);
     }
 
