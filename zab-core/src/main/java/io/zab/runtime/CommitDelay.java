@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Briefly holds back a leader's message that carries only the commit point, if a batch is about to carry it anyway.
- * That is so while the leader's callers write again as soon as a write completes. The message would wake two threads on
- * every follower just when the next write needs the processor.
+ * Briefly holds back a leader's message that only lets a follower commit, if a batch is about to carry the commit point
+ * anyway. That is so while the leader's callers write again as soon as a write completes. The message is a commit point
+ * or an {@code Ack} (rule E1). It would wake two threads on every follower just when the next write needs the processor.
  *
  * <p>A pause between two writes ends the delaying, and so does a request of the follower. To the protocol, a delayed
  * message looks like a slow network: messages keep their order, and only one that the next includes is dropped.
@@ -77,6 +77,10 @@ final class CommitDelay {
         }
         if (stream != null) {
             release(stream);
+            if (message instanceof Message.Ack && link == stream.link) {
+                sendOrHold(stream, message);
+                return;
+            }
         }
         sender.send(to, link, message);
     }
@@ -91,17 +95,27 @@ final class CommitDelay {
             stream.streak = 0;
         }
         stream.latestNanos = now;
+        if (stream.held instanceof Message.Ack ack && ack.durable().isAfter(records.commit())) {
+            release(stream);
+        }
         stream.held = null;
-        if (records.batch() != null) {
+        if (records.batch() == null) {
+            sendOrHold(stream, records);
+        } else {
             onBatch(stream);
-        } else if (!stream.awaitsBatch) {
+            sender.send(stream.to, link, records);
+        }
+    }
+
+    private void sendOrHold(Stream stream, Message message) {
+        if (!stream.awaitsBatch) {
             stream.awaitsBatch = true;
             stream.commitNanos = now;
         }
-        if (records.batch() == null && stream.streak >= STREAK && sleepsShort) {
-            stream.held = records;
+        if (stream.streak >= STREAK && sleepsShort) {
+            stream.held = message;
         } else {
-            sender.send(stream.to, link, records);
+            sender.send(stream.to, stream.link, message);
         }
     }
 

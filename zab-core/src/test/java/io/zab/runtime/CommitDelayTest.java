@@ -101,6 +101,58 @@ class CommitDelayTest {
     }
 
     @Test
+    void nextBatchReplacesTheLeadersAckUnderSteadyWrites() {
+        writeSteadily();
+        round(SOON, batch());
+        sent.clear();
+
+        round(SOON, new Message.Ack(1, 1, last));
+        round(SOON, new Message.Records(1, 1, null, last, credit));
+        Message next = batch();
+        round(SOON, next);
+
+        assertThat(sent).containsExactly(next);
+    }
+
+    @Test
+    void earlierCommitPointDoesNotReplaceTheLeadersAck() {
+        writeSteadily();
+        round(SOON, batch());
+        sent.clear();
+        Message ack = new Message.Ack(1, 1, last);
+        Message earlierCommit = new Message.Records(1, 1, null, Zxid.of(1, 1), credit);
+
+        round(SOON, ack, earlierCommit);
+
+        assertThat(sent).containsExactly(ack);
+    }
+
+    @Test
+    void leadersAckIsSentAfterTheDelayIfTheCommitIsLate() {
+        writeSteadily();
+        round(SOON, batch());
+        sent.clear();
+        Message ack = new Message.Ack(1, 1, last);
+
+        round(SOON, ack);
+        round(delay.limitWait(ROUND_NANOS));
+
+        assertThat(sent).containsExactly(ack);
+    }
+
+    @Test
+    void followerWithARequestOfItsOwnGetsTheLeadersAckAtOnce() {
+        writeSteadily();
+        credit += 10;
+        round(SOON, batch());
+        Message ack = new Message.Ack(1, 1, last);
+
+        round(SOON, ack);
+
+        assertThat(sent).endsWith(ack);
+    }
+
+    @Test
     void shutdownSendsAHeldCommit() {
         Message commit = writeSteadily();
 
