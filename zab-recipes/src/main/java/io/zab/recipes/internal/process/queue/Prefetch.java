@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * and the consumer takes nothing until they have. It then gets them again in the queue's order.
  */
 final class Prefetch<T> {
-    static final int MESSAGES_MAX = 64;
+    static final int MESSAGES_MAX = 128;
 
     private static final Comparator<View.Taken> QUEUE_ORDER = (a, b) -> {
         int byPriority = Integer.compare(b.message().priority(), a.message().priority());
