@@ -13,6 +13,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The test is in this module because every other library is built before it. */
 class InternalPackagesTest {
@@ -40,6 +42,28 @@ class InternalPackagesTest {
         assertThat(listed)
                 .allMatch(root -> hidden.stream().anyMatch(name -> isIn(name, root)), "existing")
                 .allMatch(root -> exported.stream().noneMatch(name -> isIn(name, root)), "not exported");
+    }
+
+    /** The compiler does not check automatic modules, but the module path and a release's Javadoc do. */
+    @ParameterizedTest
+    @CsvSource({"zab-spring-boot-starter, io.zab.spring", "zab-micrometer, io.zab.micrometer"})
+    void automaticModuleImportsOnlyPackagesThatAreExportedToIt(String folder, String name) throws IOException {
+        Set<String> hidden = new TreeSet<>();
+        for (ModuleDescriptor module : modules()) {
+            hidden.addAll(module.packages());
+            module.exports().stream()
+                    .filter(each -> !each.isQualified() || each.targets().contains(name))
+                    .forEach(each -> hidden.remove(each.source()));
+        }
+        Pattern imports = Pattern.compile("import (?:static )?(io\\.zab[a-z.]*)\\.[A-Z]");
+        Set<String> imported = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("..", folder, "src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                imports.matcher(Files.readString(file)).results().forEach(each -> imported.add(each.group(1)));
+            }
+        }
+
+        assertThat(imported).isNotEmpty().doesNotContainAnyElementsOf(hidden);
     }
 
     private static boolean isIn(String name, String root) {

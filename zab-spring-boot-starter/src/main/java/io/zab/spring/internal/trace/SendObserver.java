@@ -4,8 +4,8 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import io.zab.recipes.internal.format.Kind;
-import io.zab.recipes.internal.format.command.TracedOffer;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
+import io.zab.recipes.internal.process.queue.Traced;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -63,12 +63,12 @@ public final class SendObserver {
             return Observation.NOOP;
         }
         String trace = TraceContexts.encode(fields);
-        if (trace.length() <= TracedOffer.TRACE_CHARS_MAX) {
+        if (trace.length() <= Traced.CHARS_MAX) {
             offer.setTrace(trace);
         } else {
             warn(
                     offer,
-                    "its context has " + trace.length() + " characters, and the limit is " + TracedOffer.TRACE_CHARS_MAX
+                    "its context has " + trace.length() + " characters, and the limit is " + Traced.CHARS_MAX
                             + ". Propagate less baggage");
         }
         return observation;
