@@ -13,7 +13,7 @@ from mkdocs.utils import get_relative_url
 ROOT = Path(__file__).resolve().parent.parent
 LINK = re.compile(r"\[([^\]]*)\]\(([^)#:\s]+)(#[^)\s]*)?\)")
 SETTINGS = re.compile(r"^\| Property \| Builder \| Flag \| Default \| Meaning \|\n.*\n((?:\|.*\n)+)", re.MULTILINE)
-JAVADOC = {folder.parents[2].name: folder for folder in sorted(ROOT.glob("zab-*/target/reports/apidocs"))}
+JAVADOC = {page.parents[3].name: page.parent for page in sorted(ROOT.glob("zab-*/target/reports/apidocs/index.html"))}
 
 # The present address of each page that was merged or moved.
 MOVED = {
