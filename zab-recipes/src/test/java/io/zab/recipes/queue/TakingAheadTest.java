@@ -196,6 +196,24 @@ class TakingAheadTest {
     }
 
     @Test
+    void busyConsumersLeaveRoomForAnotherToTakeAhead() {
+        offer(MESSAGES);
+        for (String name : List.of("first", "second")) {
+            WorkQueue<String> busy = cluster.zab(2).queue(name, Codec.strings(), bounds);
+            range(0, MESSAGES).forEach(number -> cluster.await(busy.offer("again")));
+            busy.consume(1, options, delivery -> busy.offer("again"));
+        }
+        for (int commits = 0; commits < 60; ) {
+            commits += step() ? 1 : 0;
+        }
+        assertThat(leasedInState()).isGreaterThan(128);
+
+        consume();
+
+        assertThat(handle(MESSAGES)).isLessThan(MESSAGES / 5);
+    }
+
+    @Test
     void slowHandlerTakesNothingAhead() {
         handlerTime = COMMIT.multipliedBy(4);
 

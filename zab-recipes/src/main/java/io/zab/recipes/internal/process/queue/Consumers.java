@@ -36,8 +36,9 @@ public final class Consumers implements StateListener {
         running.add(consumer);
     }
 
-    boolean mayTakeAhead() {
-        return ahead < AHEAD_MAX;
+    /** A consumer holds at most as many as remain free, so busy consumers share alike and leave room for another. */
+    boolean mayTakeAhead(int held) {
+        return held < AHEAD_MAX - ahead;
     }
 
     void countAhead(int change) {

@@ -79,7 +79,7 @@ final class Prefetch<T> {
 
     /** Returns false if the process holds too many messages ahead. */
     boolean takeOne() {
-        if (!consumers.mayTakeAhead()) {
+        if (!consumers.mayTakeAhead(takes.size())) {
             return false;
         }
         Take take = new Take();
