@@ -201,7 +201,9 @@ class TakingAheadTest {
         for (String name : List.of("first", "second")) {
             WorkQueue<String> busy = cluster.zab(2).queue(name, Codec.strings(), bounds);
             range(0, MESSAGES).forEach(number -> cluster.await(busy.offer("again")));
-            busy.consume(1, options, delivery -> busy.offer("again"));
+            busy.consume(1, options, delivery -> {
+                var unused = busy.offer("again");
+            });
         }
         for (int commits = 0; commits < 60; ) {
             commits += step() ? 1 : 0;
