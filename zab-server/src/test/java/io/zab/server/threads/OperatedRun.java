@@ -336,6 +336,10 @@ final class OperatedRun extends ThreadedRun {
                 lastAttempt = "\n  last attempt: " + result;
             } catch (CompletionException e) {
                 lastAttempt = "\n  last attempt: " + e.getCause();
+                // A failed repair does not stop its node, so no restart ends this fault. An operator would end it.
+                if (lastAttempt.contains("too many open files")) {
+                    incarnations.values().forEach(each -> each.disk.change(disk -> disk.mayOpen(true)));
+                }
             }
             attempt.set(request.apply(deadline(10)));
             return false;
