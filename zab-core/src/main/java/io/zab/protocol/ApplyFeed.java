@@ -92,7 +92,7 @@ final class ApplyFeed {
     /** A database must not get ahead of the durable log, from which a restart rebuilds the rest of the state (rule D1). */
     private Zxid limit() {
         Zxid committed = context.history.committed();
-        return context.hasDatabase ? Zxid.min(committed, context.history.durable()) : committed;
+        return context.driver.database() != null ? Zxid.min(committed, context.history.durable()) : committed;
     }
 
     private void dispatch(Batch batch) {

@@ -1,7 +1,6 @@
 package io.zab.protocol;
 
 import io.zab.Zxid;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,17 +12,12 @@ final class CatchUp {
     private static final long FIRST_RECORD_NANOS = 100_000;
 
     private final PeerContext context;
-    private @Nullable LongSupplier recordNanos;
     private boolean active;
     private long since;
     private Zxid replayStart = Zxid.NONE;
 
     CatchUp(PeerContext context) {
         this.context = context;
-    }
-
-    void estimateWith(LongSupplier meanRecordNanos) {
-        recordNanos = meanRecordNanos;
     }
 
     boolean isActive() {
@@ -47,7 +41,7 @@ final class CatchUp {
     }
 
     private boolean needsLongerThan(long nanos) {
-        long measured = recordNanos == null ? 0 : recordNanos.getAsLong();
+        long measured = context.driver.recordNanos().getAsLong();
         return context.history.recordsAfter(context.feed.applied())
                 > nanos / (measured > 0 ? measured : FIRST_RECORD_NANOS);
     }

@@ -20,10 +20,10 @@ final class FreshSnapshots {
 
     /** Returns whether the session waits. A voting member never does, because the quorum may need it. */
     boolean delays(FollowerProgress session, HistoryRange history) {
-        if (context.snapshotRequest == null || !history.last().equals(Zxid.NONE) || followers.isVoter(session)) {
+        if (!history.last().equals(Zxid.NONE) || followers.isVoter(session)) {
             return false;
         }
-        Zxid coming = context.snapshotRequest.get();
+        Zxid coming = context.driver.snapshotForEmptyPeer().get();
         return coming.isAfter(context.history.snapshot())
                 && waiting.add(new Waiter(session, coming, context.protocolNanos));
     }

@@ -75,7 +75,7 @@ final class LeaderBatcher {
         Batch batch = builder.build();
         uncommitted.addLast(batch);
         uncommittedBytes += limits.weigh(batch);
-        if (context.groupsCommits) {
+        if (context.driver.groupsCommits()) {
             group.onProposed(context.realNanos, batch.count(), uncommittedBytes);
         }
         return batch;
@@ -157,7 +157,7 @@ final class LeaderBatcher {
             records += uncommitted.getFirst().count();
             uncommittedBytes -= limits.weigh(uncommitted.removeFirst());
         }
-        if (context.groupsCommits && records > 0) {
+        if (context.driver.groupsCommits() && records > 0) {
             group.onCommitted(context.realNanos, records, context.submissions.waitingCount());
         }
     }

@@ -46,7 +46,8 @@ final class LeaderDiskCheck {
             return Transition.STAY;
         }
         // A node with a database applies only durable records, so its reads and leases wait for this disk.
-        boolean tolerated = stalled <= SLOW_FSYNC_LIMITS * limit && !blocksFollowers() && !context.hasDatabase;
+        boolean tolerated =
+                stalled <= SLOW_FSYNC_LIMITS * limit && !blocksFollowers() && context.driver.database() == null;
         if (tolerated || !hasHealthierQuorum(stalled)) {
             return Transition.STAY;
         }

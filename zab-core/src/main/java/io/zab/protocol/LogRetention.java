@@ -36,11 +36,11 @@ final class LogRetention {
     private final Map<PeerId, Voter> voters = new TreeMap<>();
     private long updatedAt = NEVER;
 
-    /** @param recoveredBytes the size of the log at the start, all of which a voter that has not reported may need */
-    LogRetention(PeerContext context, long recoveredBytes, LongSupplier bytesMax) {
+    /** A voter that has not reported may need all of the recovered log. */
+    LogRetention(PeerContext context, DriverSettings.Database database) {
         this.context = context;
-        this.bytesMax = bytesMax;
-        recovered = new Point(context.history.base(), -recoveredBytes);
+        this.bytesMax = database.keptBytesMax();
+        recovered = new Point(context.history.base(), -database.logBytes());
     }
 
     void afterRound(PeerRole role) {

@@ -21,8 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +47,8 @@ public final class Peer {
     /** The state of the data directory when this process started. */
     private final Opening stateAtStart;
 
-    private @Nullable OrphanCheck orphanCheck;
-    private @Nullable LogRetention retention;
+    private final @Nullable OrphanCheck orphanCheck;
+    private final @Nullable LogRetention retention;
     private PeerRole role;
     private long idleNanos;
     private boolean started;
@@ -61,13 +59,19 @@ public final class Peer {
     /**
      * Creates a stopped peer.
      *
-     * @param settings the fixed settings
      * @param recovered the state recovered from the data directory
      * @param effects the receiver of the peer's outputs
      * @param random used only for jitter and for the cluster identity
      */
-    public Peer(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
-        context = new PeerContext(settings, recovered, effects, random);
+    public Peer(
+            PeerSettings settings,
+            DriverSettings driver,
+            Recovered recovered,
+            Effects effects,
+            RandomGenerator random) {
+        context = new PeerContext(settings, driver, recovered, effects, random);
+        orphanCheck = driver.stopsIfOrphaned() ? new OrphanCheck(context) : null;
+        retention = driver.database() == null ? null : new LogRetention(context, driver.database());
         this.shutdown = new GracefulShutdown(context);
         linkMonitor = new LinkMonitor(context);
         idleDetector = new IdleDetector(context);
@@ -232,11 +236,6 @@ public final class Peer {
         return context.payloadLimit;
     }
 
-    /** Lets requests wait briefly for others. Call it before the start, and run a round after {@link #groupDelayNanos}. */
-    public void enableGroupCommit() {
-        context.groupsCommits = true;
-    }
-
     /** Returns how long after the start of the last round the next one is due for waiting requests, or 0. */
     public long groupDelayNanos() {
         return context.groupDelayNanos;
@@ -245,36 +244,6 @@ public final class Peer {
     /** Makes this peer leave a silent leader after this time, if that is below the follower timeout. */
     public void limitLeaderSilence(long nanos) {
         context.leaderSilenceMaxNanos = nanos;
-    }
-
-    /**
-     * Sets what a leader calls before it synchronises an empty peer. It returns the least position of a snapshot that is worth
-     * waiting for, or {@link Zxid#NONE}.
-     */
-    public void requestSnapshotsFrom(Supplier<Zxid> request) {
-        context.snapshotRequest = request;
-    }
-
-    /** Sets the source of the mean duration of a transaction, from which the peer estimates a replay. It returns 0 if unknown. */
-    public void estimateApplyWith(LongSupplier recordNanos) {
-        context.catchUp.estimateWith(recordNanos);
-    }
-
-    /**
-     * Declares that the application keeps a database across restarts. The peer then applies only records that are durable here, and
-     * keeps the log for voters that are behind. Call it before the start.
-     *
-     * @param logBytes the size of the recovered log
-     * @param keptBytesMax supplies how much log is worth keeping to spare a voter a full copy
-     */
-    public void useDatabase(long logBytes, LongSupplier keptBytesMax) {
-        context.hasDatabase = true;
-        retention = new LogRetention(context, logBytes, keptBytesMax);
-    }
-
-    /** Makes this observer stop when its cluster has been replaced, because it keeps no data across a restart. */
-    public void stopIfOrphaned() {
-        orphanCheck = new OrphanCheck(context);
     }
 
     /** Reports that a link is down. */

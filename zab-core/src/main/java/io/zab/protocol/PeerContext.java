@@ -19,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +28,7 @@ final class PeerContext {
     static final long PROMISE_GAP_MAX = 1 << 20;
 
     final PeerSettings settings;
+    final DriverSettings driver;
     final PeerId self;
     final StorageId storage;
     /** The leadership id that this process writes into the batches of epochs it leads. */
@@ -64,20 +64,11 @@ final class PeerContext {
 
     long leaderSilenceMaxNanos = Long.MAX_VALUE;
 
-    /** Whether a leader uses {@link GroupCommit}, and how long that may still delay the requests after this round. */
-    boolean groupsCommits;
-
+    /** How long {@link GroupCommit} may still delay the requests after this round. */
     long groupDelayNanos;
 
     /** Whether the application's state is considered wrong, so that no peer may get a snapshot of it (rule C7). */
     boolean outOfService;
-
-    /** See {@link Peer#useDatabase}. */
-    boolean hasDatabase;
-
-    /** See {@link Peer#requestSnapshotsFrom}. */
-    @Nullable
-    Supplier<Zxid> snapshotRequest;
 
     /** The real monotonic clock, used for request deadlines. */
     long realNanos;
@@ -95,8 +86,14 @@ final class PeerContext {
     private int payloadBytesMax;
     private @Nullable String settingsConflict;
 
-    PeerContext(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
+    PeerContext(
+            PeerSettings settings,
+            DriverSettings driver,
+            Recovered recovered,
+            Effects effects,
+            RandomGenerator random) {
         this.settings = settings;
+        this.driver = driver;
         this.self = settings.self();
         this.storage = recovered.storage();
         this.leadership = settings.boot().leadership();

@@ -66,11 +66,6 @@ public record PeerSettings(
         this(self, voters, priority, boot, payloadBytesMax, timings, limits, level, IdentitySettings.NONE);
     }
 
-    /** Returns a copy with another feature level. */
-    public PeerSettings atLevel(int other) {
-        return new PeerSettings(self, voters, priority, boot, payloadBytesMax, timings, limits, other, identity);
-    }
-
     /** Returns whether this peer accepts connections. A peer that does not is dial-only and can never vote. */
     public boolean listens() {
         return voters.contains(self);

@@ -1,7 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.StartException;
-import io.zab.protocol.Peer;
+import io.zab.protocol.DriverSettings;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.log.LogThread;
@@ -36,10 +36,11 @@ final class Databases {
     }
 
     /** Call this before the threads start. */
-    static void attach(
-            NodeDatabase database, Peer peer, Store store, DiskSpace space, ApplyThread apply, LogThread logThread) {
-        peer.useDatabase(store.logBytes(), () -> space.latest().low() ? 0 : database.keptLogBytes());
+    static DriverSettings.Database attach(
+            NodeDatabase database, Store store, DiskSpace space, ApplyThread apply, LogThread logThread) {
         store.exports().onDemand(apply::wake);
         logThread.closeStoreWith(database::afterClose);
+        return new DriverSettings.Database(
+                store.logBytes(), () -> space.latest().low() ? 0 : database.keptLogBytes());
     }
 }

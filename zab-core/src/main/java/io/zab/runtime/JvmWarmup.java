@@ -12,6 +12,7 @@ import io.zab.message.Recovered;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.NoOpEffects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
@@ -132,7 +133,7 @@ final class JvmWarmup {
                     Recovered.empty(new StorageId(new UUID(2, settings.self().value())));
             id = settings.self();
             opening = Opening.of(empty, settings.boot());
-            peer = new Peer(settings, empty, this, new SplittableRandom(id.value()));
+            peer = new Peer(settings, DriverSettings.NONE, empty, this, new SplittableRandom(id.value()));
             applier = new Applier(id, settings.boot(), null);
         }
 

@@ -16,6 +16,7 @@ import io.zab.message.Opening;
 import io.zab.message.PeerEntry;
 import io.zab.message.Recovered;
 import io.zab.protocol.Applier;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.PayloadLimit;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerMembers;
@@ -319,18 +320,16 @@ public final class NodeStarter {
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot),
+                new DriverSettings(
+                        /* groupsCommits= */ true,
+                        applyThread::snapshotForEmptyPeer,
+                        applyThread.progress()::meanNanos,
+                        onDisk == null ? null : Databases.attach(onDisk, store, space, applyThread, logThread),
+                        config.disk() instanceof ScratchDisk),
                 onDisk == null ? recovered : recovered.withCommitted(onDisk.resumedAt()),
                 effects,
                 new SplittableRandom(new SecureRandom().nextLong()));
         payloadLimit.configure(peer);
-        peer.estimateApplyWith(applyThread.progress()::meanNanos);
-        peer.requestSnapshotsFrom(applyThread::snapshotForEmptyPeer);
-        if (onDisk != null) {
-            Databases.attach(onDisk, peer, store, space, applyThread, logThread);
-        }
-        if (config.disk() instanceof ScratchDisk) {
-            peer.stopIfOrphaned();
-        }
         driver.attach(peer, endpoint, logThread);
         board.publish(peer.status().starting(), System.nanoTime());
         UpgradeRequests upgrades = new UpgradeRequests(driver.control(), mailbox, callbacks);

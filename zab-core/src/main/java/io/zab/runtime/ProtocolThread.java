@@ -62,7 +62,6 @@ final class ProtocolThread implements Runnable {
     public void run() {
         try {
             long now = System.nanoTime();
-            peer.enableGroupCommit();
             peer.start(now);
             effects.flush();
             status.start(now);

@@ -20,10 +20,16 @@ import org.junit.jupiter.api.Test;
 
 /** Peer 3 has restarted, and has applied none of its log. The follower timeout is one second. */
 class CatchUpTest {
+    private long recordNanos;
     private OnePeer peer = withLog("1:50000");
 
-    private static OnePeer withLog(String... ends) {
-        return new OnePeer(3, 3, formed(3, 3, promise(ends.length, 3), ends));
+    private OnePeer withLog(String... ends) {
+        return new OnePeer(
+                3,
+                3,
+                formed(3, 3, promise(ends.length, 3), ends),
+                1,
+                new DriverSettings(false, () -> Zxid.NONE, () -> recordNanos, null, false));
     }
 
     private int announcedPriority() {
@@ -66,11 +72,11 @@ class CatchUpTest {
     @Test
     void priorityReturnsWithoutCoolDownOnceLittleWorkIsLeft() {
         peer.linkUp(1).round(1);
-        peer.peer.estimateApplyWith(() -> 15_000);
+        recordNanos = 15_000;
         peer.round(1);
         assertThat(announcedPriority()).as("with 0.75 s left").isEqualTo(ApplyHealth.RECOVERED);
 
-        peer.peer.estimateApplyWith(() -> 5_000);
+        recordNanos = 5_000;
         peer.round(1);
         assertThat(announcedPriority()).isZero();
     }

@@ -15,11 +15,15 @@ import org.junit.jupiter.api.Test;
 class FreshSnapshotsTest {
     private static final Zxid COMING = Zxid.of(2, 0);
 
-    private final OnePeer leader = new OnePeer(3, 3, OnePeer.formed(3, 3, OnePeer.promise(1, 3), "1:5"));
+    private final OnePeer leader = new OnePeer(
+            3,
+            3,
+            OnePeer.formed(3, 3, OnePeer.promise(1, 3), "1:5"),
+            1,
+            new DriverSettings(false, () -> COMING, () -> 0, null, false));
 
     private void joinAndWait() {
         leader.withEmptyReads().established(OnePeer.range("1:5"), 1);
-        leader.peer.requestSnapshotsFrom(() -> COMING);
         Recovered empty = Recovered.empty(OnePeer.storage(20));
         leader.linkUp(2, empty.storage())
                 .receive(2, OnePeer.info(2, Promise.NONE, "0:0"))

@@ -109,8 +109,12 @@ class GroupCommitTest {
 
     /** The leader has committed four requests, one is in flight as 2:6, and another waits for that one. */
     private static OnePeer leaderWithAWaitingRequest() {
-        OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
-        leader.peer.enableGroupCommit();
+        OnePeer leader = new OnePeer(
+                3,
+                3,
+                formed(3, 3, promise(1, 3), "1:5"),
+                1,
+                new DriverSettings(true, () -> Zxid.NONE, () -> 0, null, false));
         leader.established(range("1:5"), 1, 2).answer(LeadingTest.log());
         leader.appliedUpTo("2:0", null).round(1);
         leader.durable().receive(1, new Message.Ack(1, 2, Zxid.of(2, 1))).round(1);

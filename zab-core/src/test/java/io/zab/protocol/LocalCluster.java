@@ -219,7 +219,7 @@ final class LocalCluster {
             this.disk = disk;
             Recovered recovered = disk.recover();
             this.opening = Opening.of(recovered, settings.boot());
-            peer = new Peer(settings, recovered, this, new SplittableRandom(id.value()));
+            peer = new Peer(settings, DriverSettings.NONE, recovered, this, new SplittableRandom(id.value()));
             applier = new Applier(id, settings.boot(), null);
         }
 

@@ -15,12 +15,21 @@ class LogRetentionTest {
     private static final Zxid FIRST = Zxid.of(1, 10);
     private static final Zxid SECOND = Zxid.of(1, 20);
 
-    private final OnePeer one = new OnePeer(1, 3, OnePeer.formed(1, 3, OnePeer.promise(1, 2), "1:50"));
+    private final OnePeer one = new OnePeer(
+            1,
+            3,
+            OnePeer.formed(1, 3, OnePeer.promise(1, 2), "1:50"),
+            1,
+            new DriverSettings(
+                    false,
+                    () -> Zxid.NONE,
+                    () -> 0,
+                    new DriverSettings.Database(LOG_BYTES, () -> this.databaseBytes),
+                    false));
     private long databaseBytes = LOG_BYTES - 1;
 
     @BeforeEach
     void takeFirstCheckpoint() {
-        one.peer.useDatabase(LOG_BYTES, () -> databaseBytes);
         one.peer.snapshotWritten(FIRST);
         one.round(1);
     }

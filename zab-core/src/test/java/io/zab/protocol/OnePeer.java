@@ -105,6 +105,21 @@ final class OnePeer implements Effects {
     }
 
     OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level, IdentitySettings identity) {
+        this(self, size, recovered, limits, level, identity, DriverSettings.NONE);
+    }
+
+    OnePeer(int self, int size, Recovered recovered, int level, DriverSettings driver) {
+        this(self, size, recovered, PeerSettings.Limits.defaults(), level, IdentitySettings.NONE, driver);
+    }
+
+    private OnePeer(
+            int self,
+            int size,
+            Recovered recovered,
+            PeerSettings.Limits limits,
+            int level,
+            IdentitySettings identity,
+            DriverSettings driver) {
         this.level = level;
         this.self = self;
         for (int i = 1; i <= size; i++) {
@@ -112,7 +127,7 @@ final class OnePeer implements Effects {
         }
         PeerSettings settings =
                 new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits, level, identity);
-        peer = new Peer(settings, recovered, this, new SplittableRandom(1));
+        peer = new Peer(settings, driver, recovered, this, new SplittableRandom(1));
         peer.start(now);
         round(1);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.Zxid;
 import io.zab.message.ClusterClaim;
 import io.zab.message.FormationId;
 import io.zab.message.PeerState;
@@ -15,8 +16,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Peer 9 is a stateless observer of voters 1 to 3. */
 class OrphanCheckTest {
-    private final OnePeer observer =
-            new OnePeer(9, 3, OnePeer.formed(9, 3, OnePeer.promise(1, 3), "1:5"), PeerSettings.Limits.defaults(), 2);
+    private OnePeer observer = observer(true);
+
+    private static OnePeer observer(boolean stateless) {
+        return new OnePeer(
+                9,
+                3,
+                OnePeer.formed(9, 3, OnePeer.promise(1, 3), "1:5"),
+                2,
+                new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, stateless));
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -31,7 +40,6 @@ class OrphanCheckTest {
         "restored restored intact, STOPPED"
     })
     void observerStopsOnlyIfItsVotersWereReplaced(String voters, Role expected) {
-        observer.peer.stopIfOrphaned();
         pass(voters, 4);
         assertThat(observer.role()).as("within the grace period").isEqualTo(Role.LOOKING);
         pass(voters, 2);
@@ -40,6 +48,7 @@ class OrphanCheckTest {
 
     @Test
     void observerWithADataDirectoryKeepsRunning() {
+        observer = observer(false);
         pass("empty empty empty", 6);
         assertThat(observer.role()).isEqualTo(Role.LOOKING);
     }

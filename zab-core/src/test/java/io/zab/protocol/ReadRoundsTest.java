@@ -320,6 +320,7 @@ class ReadRoundsTest {
                         1 << 20,
                         OnePeer.TIMINGS,
                         PeerSettings.Limits.defaults()),
+                DriverSettings.NONE,
                 formed(1, 1, promise(2, 1), "1:5", "2:0"),
                 peer,
                 new SplittableRandom(1));

@@ -157,7 +157,7 @@ public final class ApplyThread implements Runnable {
         work.put(round);
     }
 
-    /** See {@link io.zab.protocol.Peer#requestSnapshotsFrom}. Protocol thread. */
+    /** See {@link io.zab.protocol.DriverSettings#snapshotForEmptyPeer}. Protocol thread. */
     public Zxid snapshotForEmptyPeer() {
         Zxid position = snapshots.requestForEmptyPeer();
         wake();

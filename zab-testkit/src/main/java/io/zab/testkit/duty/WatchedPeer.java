@@ -9,6 +9,7 @@ import io.zab.message.Opening;
 import io.zab.message.PeerEntry;
 import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
@@ -30,7 +31,14 @@ public final class WatchedPeer {
 
     /** Creates a peer from these arguments and wraps it. */
     public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
+        this(settings, DriverSettings.NONE, found, effects, random);
+    }
+
+    /** Creates a peer for a driver with settings of its own. */
+    public WatchedPeer(
+            PeerSettings settings, DriverSettings driver, Recovered found, Effects effects, RandomGenerator random) {
         state = new ProcessState(settings, found);
+        state.recordNanos = driver.recordNanos();
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
                 new FollowsAnnouncedLeader(state),
@@ -49,7 +57,14 @@ public final class WatchedPeer {
                 new AdoptsWithoutLoss(state, () -> peer().status().committed()),
                 new ReportsObservations(state),
                 new TrustsOnlyVoterReports(state));
-        peer = new Peer(settings, found, new WatchedEffects(effects, state, invariants), random);
+        LongSupplier estimate = () -> state.recordNanos.getAsLong();
+        var watched = new DriverSettings(
+                driver.groupsCommits(),
+                driver.snapshotForEmptyPeer(),
+                estimate,
+                driver.database(),
+                driver.stopsIfOrphaned());
+        peer = new Peer(settings, watched, found, new WatchedEffects(effects, state, invariants), random);
     }
 
     /** Returns the peer, for inputs that no invariant observes. */
@@ -63,10 +78,9 @@ public final class WatchedPeer {
         return newest == null ? null : newest.formation();
     }
 
-    /** Calls {@link Peer#estimateApplyWith}. */
+    /** Replaces {@link DriverSettings#recordNanos}. */
     public void estimateApplyWith(LongSupplier recordNanos) {
         state.recordNanos = recordNanos;
-        peer.estimateApplyWith(recordNanos);
     }
 
     /** Calls {@link Peer#start}. */

@@ -15,6 +15,7 @@ import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
@@ -202,7 +203,7 @@ final class Member implements Effects, Applier.Sink {
         events.add(new Event.Opened(recovered, log.content()));
         opening = Opening.of(recovered, settings.boot());
         applier = new Applier(settings.self(), settings.boot(), null);
-        peer = new Peer(settings, recovered, this, new ConstantRandom(id * 100L + incarnation));
+        peer = new Peer(settings, DriverSettings.NONE, recovered, this, new ConstantRandom(id * 100L + incarnation));
         Clocks.set(peer, clock);
         peer.start(clock);
         peer.tick(clock, TransitionSystem.WALL_MILLIS);

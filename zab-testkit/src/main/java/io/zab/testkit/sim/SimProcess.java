@@ -10,6 +10,7 @@ import io.zab.message.Opening;
 import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.PeerStatus;
@@ -108,14 +109,18 @@ public final class SimProcess {
         this.apply = new SimApplyThread(this, environment, store, settings.self(), settings.boot(), mounts);
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
+        var driver = new DriverSettings(
+                false,
+                () -> Zxid.NONE,
+                () -> environment.applyStallNanos(this),
+                mounts != null && mounts.hasDatabase()
+                        ? new DriverSettings.Database(store.logBytes(), () -> mounts.keptLogBytes)
+                        : null,
+                false);
         this.watched = new WatchedPeer(
-                settings, mounts == null ? found : found.withCommitted(mounts.resumedAt()), effects, random);
+                settings, driver, mounts == null ? found : found.withCommitted(mounts.resumedAt()), effects, random);
         this.peer = watched.peer();
-        watched.estimateApplyWith(() -> environment.applyStallNanos(this));
         peer.payloadLimit().request(settings.payloadBytesMax());
-        if (mounts != null && mounts.hasDatabase()) {
-            peer.useDatabase(store.logBytes(), () -> mounts.keptLogBytes);
-        }
         this.epochRecordsMax = settings.limits().epochRecordsMax();
         this.hearing = new Hearing(
                 id(),

@@ -1,0 +1,27 @@
+package io.zab.protocol;
+
+import io.zab.Zxid;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a peer must know about its driver and the application.
+ *
+ * @param groupsCommits whether requests wait briefly for others. The driver must then honour {@link Peer#groupDelayNanos}
+ * @param snapshotForEmptyPeer returns the least position of a snapshot that an empty peer should wait for, or {@link Zxid#NONE}
+ * @param recordNanos the mean duration of a transaction, from which the peer estimates a replay; 0 if unknown
+ * @param database if present, the peer applies only records that are durable here, and keeps the log for voters that are behind
+ * @param stopsIfOrphaned whether this is a stateless observer, which stops when its cluster has been replaced
+ */
+public record DriverSettings(
+        boolean groupsCommits,
+        Supplier<Zxid> snapshotForEmptyPeer,
+        LongSupplier recordNanos,
+        @Nullable Database database,
+        boolean stopsIfOrphaned) {
+    public static final DriverSettings NONE = new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, false);
+
+    /** The size of the recovered log, and how much log is worth keeping to spare a voter a full copy of the database. */
+    public record Database(long logBytes, LongSupplier keptBytesMax) {}
+}
