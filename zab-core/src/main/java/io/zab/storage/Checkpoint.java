@@ -20,7 +20,7 @@ public record Checkpoint(int mount, UUID folder, int innerFormat) {
     /** The folder in a data directory that holds the databases' folders. */
     public static final String STATE_FOLDER = "state";
 
-    /** Follows a folder's id in the name of the file that holds the zxid of its last checkpoint. */
+    /** Follows a folder's id in the name of the file that marks it as zab's, and holds the zxid of its last checkpoint. */
     public static final String MARKER_SUFFIX = ".checkpoint";
 
     public void write(DataOutputStream out) throws IOException {

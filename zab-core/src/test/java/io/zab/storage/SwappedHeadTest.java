@@ -40,6 +40,7 @@ class SwappedHeadTest {
     private DiskStore withBase(int format, UUID folder) throws IOException {
         DiskStore store = Histories.open(new FileDisk(directory));
         Files.createDirectories(directory.resolve(Checkpoint.STATE_FOLDER).resolve(FOLDER.toString()));
+        Files.createFile(directory.resolve(Checkpoint.STATE_FOLDER).resolve(FOLDER + Checkpoint.MARKER_SUFFIX));
         promise(store, 1);
         append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)));
         try (DataOutputStream out = new DataOutputStream(store.writeSnapshot(HEADER, format))) {

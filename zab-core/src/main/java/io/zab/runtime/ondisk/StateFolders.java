@@ -69,7 +69,9 @@ final class StateFolders implements Database {
         try (Stream<Path> entries = Files.list(root)) {
             entries.map(entry -> entry.getFileName().toString())
                     .filter(FileDisk::isDatabase)
-                    .forEach(name -> folders.add(UUID.fromString(name)));
+                    .map(UUID::fromString)
+                    .filter(folder -> folder.getMostSignificantBits() == owner || FileDisk.hasMarker(path(folder)))
+                    .forEach(folders::add);
         }
         return folders;
     }
@@ -89,6 +91,7 @@ final class StateFolders implements Database {
         UUID folder = new UUID(owner, UUID.randomUUID().getLeastSignificantBits());
         try (FileDisk disk = new FileDisk(root)) {
             disk.createFolder(folder.toString());
+            disk.open(folder + Checkpoint.MARKER_SUFFIX, true).close();
         }
         return folder;
     }

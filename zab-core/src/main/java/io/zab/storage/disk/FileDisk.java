@@ -188,7 +188,8 @@ public final class FileDisk implements Disk {
         }
         try (Stream<Path> entries = Files.list(root.resolve(STATE_FOLDER))) {
             return entries.map(entry -> entry.getFileName().toString())
-                    .filter(FileDisk::isDatabase)
+                    .filter(name -> isDatabase(name)
+                            && hasMarker(root.resolve(STATE_FOLDER).resolve(name)))
                     .sorted()
                     .toList();
         }
@@ -205,6 +206,12 @@ public final class FileDisk implements Disk {
     /** Returns whether an entry of the state folder is named like a database. */
     public static boolean isDatabase(String name) {
         return DATABASE.matcher(name).matches();
+    }
+
+    /** Returns whether zab has marked a folder as its own. An application may keep folders with such names there too. */
+    public static boolean hasMarker(Path folder) {
+        Path marker = folder.resolveSibling(folder.getFileName() + Checkpoint.MARKER_SUFFIX);
+        return !Files.notExists(marker);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,6 +172,43 @@ class WrongDatabaseTest {
                         .resolve(database.getFileName())
                         .resolve(Tally.FILE))
                 .exists();
+    }
+
+    @Test
+    void lostLogIsDetectedBeforeTheFirstCheckpoint() throws IOException {
+        FolderTree.delete(directory);
+        new StateFolders(Files.createDirectories(directory.resolve("state")), 7, new Tally(), (text, cause) -> {})
+                .create();
+
+        cluster.start(1);
+
+        assertThat(cluster.nodes.get(1).status().quarantine()).isEqualTo("quarantine/1");
+    }
+
+    private Path createApplicationFolder() throws IOException {
+        return Files.createDirectories(directory.resolve("state/" + UUID.randomUUID() + "/index"));
+    }
+
+    @Test
+    void applicationFolderDoesNotMakeANewDirectoryCorrupt() throws IOException {
+        FolderTree.delete(directory);
+        Path own = createApplicationFolder();
+
+        cluster.start(1);
+
+        assertThat(directory.resolve("quarantine")).doesNotExist();
+        assertThat(own).exists();
+    }
+
+    @Test
+    void quarantineLeavesAnApplicationFolderInPlace() throws IOException {
+        Path own = createApplicationFolder();
+        Files.delete(directory.resolve("meta"));
+
+        cluster.start(1);
+
+        assertThat(database).doesNotExist();
+        assertThat(own).exists();
     }
 
     @Test
