@@ -14,16 +14,12 @@ public abstract class StageExecutor implements Executor {
     /** How often a waiting thread checks for a stall while its outcome is queued. */
     static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private static final long STALL_NANOS = 10 * PROBE_NANOS;
-
     private final AtomicLong progress = new AtomicLong();
     private final ThreadLocal<@Nullable Boolean> onSpareThread = new ThreadLocal<>();
     private volatile long stalledAtProgress = -1;
 
     // Guarded by this.
-    private long probedProgress = -1;
-    private long probedAtNanos;
-    private long unchangedNanos;
+    private final StallClock stall = new StallClock(10 * PROBE_NANOS, 2 * PROBE_NANOS);
 
     /** Returns whether futures must complete in the order of their outcomes while the executor makes progress. */
     protected abstract boolean isOrdered();
@@ -56,17 +52,10 @@ public abstract class StageExecutor implements Executor {
         }
         synchronized (this) {
             long current = progress.get();
-            long now = System.nanoTime();
-            // A pause of the whole process is not a stall of the executor, so a long gap counts little.
-            unchangedNanos =
-                    current == probedProgress ? unchangedNanos + Math.min(now - probedAtNanos, 2 * PROBE_NANOS) : 0;
-            probedProgress = current;
-            probedAtNanos = now;
-            if (unchangedNanos < STALL_NANOS) {
-                return false;
+            if (stall.advance(true, current, System.nanoTime())) {
+                stalledAtProgress = current;
             }
-            stalledAtProgress = current;
-            return true;
+            return stall.isStalled();
         }
     }
 

@@ -1,6 +1,6 @@
 /**
- * The futures that zab returns, and its blocking waits. Internal: the runtime and the recipes share it, and it depends
- * only on the JDK.
+ * The futures that zab returns, its blocking waits, and the detection of stalls. Internal: the runtime and the recipes
+ * share it, and it depends only on the JDK.
  */
 @NullMarked
 package io.zab.concurrent;

@@ -28,12 +28,12 @@ import io.zab.runtime.admission.MountGate;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.apply.ApplyProgress;
-import io.zab.runtime.apply.ApplyStallMonitor;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.Completions;
 import io.zab.runtime.apply.ReadRunner;
 import io.zab.runtime.apply.SnapshotPolicy;
 import io.zab.runtime.apply.SnapshotWriter;
+import io.zab.runtime.apply.StallChecks;
 import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckContext;
@@ -51,13 +51,11 @@ import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.UsedInstances;
 import io.zab.runtime.ondisk.NodeDatabase;
-import io.zab.runtime.request.CallbackStallMonitor;
 import io.zab.runtime.request.CallbackThread;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.RequestExceptions;
-import io.zab.runtime.status.DiskStallMonitor;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -453,26 +451,18 @@ public final class NodeStarter {
             Runnable closeOthers) {
         PeerSettings.Timings timings = config.peerSettings(boot).timings();
         Duration heartbeat = config.timeouts().heartbeat();
-        DiskStallMonitor disk = new DiskStallMonitor(timings.diskStall(), heartbeat);
-        ApplyStallMonitor stalls = new ApplyStallMonitor(
-                progress,
-                exportProgress,
-                timings.applyStall(),
-                heartbeat,
-                warning -> log.warnRateLimited("apply stall", warning));
-        CallbackStallMonitor blocked = new CallbackStallMonitor(
-                callbacks, timings.applyStall(), heartbeat, warning -> log.warnRateLimited("callback stall", warning));
+        StallChecks stalls = new StallChecks(
+                progress, exportProgress, timings.applyStall(), timings.diskStall(), heartbeat, log::warnRateLimited);
         MembershipLog membership = new MembershipLog(config, endpoint, log);
         Consumer<PeerStatus> onStatus = next -> {
             driver.control().afterRound(next);
             checks.advance(next, System.nanoTime());
-            blocked.check(System.nanoTime());
             membership.update(board.peer(), next);
             clusterIdWatch.update(peer, next, endpoint);
             payloadLimit.update(peer, next, System.nanoTime());
         };
         StatusPublisher status =
-                new StatusPublisher(peer, effects, board, disk, stalls, onStatus, callbacks, mountEvents, log);
+                new StatusPublisher(peer, effects, board, stalls, onStatus, callbacks, mountEvents, log);
         OpenRequests requests = new OpenRequests(inflight, reads, effects);
         ShutdownSequence shutdown = new ShutdownSequence(
                 peer, mailbox, requests, effects, status, driver.active(), endpoint, closeOthers, stop, log);

@@ -18,10 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node's threads and waits up to 5 s for them to end, even when called from one of them. */
 final class NodeThreads {
+    private static final int CHECKS_PER_LIMIT = 3;
+    private static final long RETRY_NANOS = 100_000_000;
+
     private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** After this time, a thread that is still in application code is interrupted. */
@@ -57,8 +61,8 @@ final class NodeThreads {
         this.protocol = Threads.daemon(nodeLog.threadName("protocol"), protocol);
         this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
         this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(apply, stop));
-        this.watchdog = Threads.daemon(
-                nodeLog.threadName("watchdog"), () -> nodeLog.watchdog().runUntilEndOf(this.protocol, stallLimit));
+        this.watchdog =
+                Threads.daemon(nodeLog.threadName("watchdog"), () -> watchCalls(this.protocol, stallLimit, nodeLog));
         this.callback = callbackThread == null ? null : Threads.daemon(nodeLog.threadName("callback"), callbackThread);
         if (callback != null) {
             callback.setUncaughtExceptionHandler((thread, failure) -> {
@@ -180,5 +184,21 @@ final class NodeThreads {
             }
         }
         left.add(thread);
+    }
+
+    /** Warns about rounds and listeners that do not return. It needs a thread of its own, because a listener can block any other. */
+    private static void watchCalls(Thread protocol, Duration limit, NodeLog log) {
+        while (protocol.isAlive()) {
+            try {
+                if (!Waiting.forEnd(protocol, System.nanoTime() + limit.toNanos() / CHECKS_PER_LIMIT)) {
+                    String warning = "callback blocked: a call that this node waits for has not returned for over "
+                            + limit.toMillis() + " ms. A MetricsListener, MountListener or log appender must return at"
+                            + " once, so move long work to a thread of your own. ";
+                    log.watchdog().check(CHECKS_PER_LIMIT, 0, thread -> log.warn(warning + thread, null));
+                }
+            } catch (OutOfMemoryError e) {
+                LockSupport.parkNanos(RETRY_NANOS); // Only a warning is lost.
+            }
+        }
     }
 }

@@ -5,10 +5,9 @@ import io.zab.Role;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.Standing;
-import io.zab.runtime.apply.ApplyStallMonitor;
+import io.zab.runtime.apply.StallChecks;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.Callbacks;
-import io.zab.runtime.status.DiskStallMonitor;
 import io.zab.runtime.status.ProgressLog;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.NodeLog;
@@ -29,8 +28,7 @@ final class StatusPublisher {
     private final Peer peer;
     private final NodeEffects effects;
     private final StatusBoard board;
-    private final DiskStallMonitor disk;
-    private final ApplyStallMonitor stalls;
+    private final StallChecks stalls;
     /** Receives each status before the board does. */
     private final Consumer<PeerStatus> onStatus;
 
@@ -49,8 +47,7 @@ final class StatusPublisher {
             Peer peer,
             NodeEffects effects,
             StatusBoard board,
-            DiskStallMonitor disk,
-            ApplyStallMonitor stalls,
+            StallChecks stalls,
             Consumer<PeerStatus> onStatus,
             Callbacks callbacks,
             MountEvents mountEvents,
@@ -59,7 +56,6 @@ final class StatusPublisher {
         this.effects = effects;
         this.board = board;
         this.withoutStanding = board.peer();
-        this.disk = disk;
         this.stalls = stalls;
         this.onStatus = onStatus;
         this.callbacks = callbacks;
@@ -91,9 +87,10 @@ final class StatusPublisher {
     void afterRound(boolean idle, long now) {
         if (effects.hasEvents() || idle || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
-            publish(stalls.check(disk.check(peer.status(), now)), now);
+            stalls.checkCallbacks(callbacks, now);
+            publish(stalls.check(peer.status(), now), now);
             board.replicas().update(peer, board.peer(), board.isObserver(), now);
-            log.metrics().checkStalls(disk.isStalled(), stalls.isStalled());
+            log.metrics().checkStalls(stalls.isDiskStalled(), stalls.isStateMachineStalled());
         }
     }
 

@@ -192,8 +192,7 @@ public final class Callbacks {
     }
 
     /** Returns the thread that is in a callback, or null. */
-    @Nullable
-    Thread runner() {
+    public @Nullable Thread runner() {
         return runner;
     }
 

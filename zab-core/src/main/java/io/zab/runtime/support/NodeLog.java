@@ -4,6 +4,7 @@ import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.RoleChange;
 import io.zab.Zxid;
+import io.zab.concurrent.BlockedCalls;
 import io.zab.protocol.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class NodeLog {
     private final String cluster;
     private final PeerId self;
     private final NodeMetrics metrics;
-    private final Watchdog watchdog = new Watchdog(warning -> warn(warning, null));
+    private final BlockedCalls watchdog = new BlockedCalls();
     private final UnaryOperator<String> settingNames;
     private final Map<String, LastWarning> lastWarnings = new HashMap<>();
 
@@ -52,7 +53,7 @@ public final class NodeLog {
         return metrics;
     }
 
-    public Watchdog watchdog() {
+    public BlockedCalls watchdog() {
         return watchdog;
     }
 

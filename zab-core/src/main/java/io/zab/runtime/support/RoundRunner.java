@@ -1,6 +1,7 @@
 package io.zab.runtime.support;
 
 import io.zab.Reason;
+import io.zab.concurrent.BlockedCalls;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
@@ -24,7 +25,7 @@ public final class RoundRunner {
 
     private final Mailbox<Input> mailbox;
     private final StopSignal stop;
-    private final Watchdog watchdog;
+    private final BlockedCalls watchdog;
     private final ReentrantLock lock = new ReentrantLock();
     /** Null before the start and after the last round. Guarded by the lock. */
     private @Nullable Round round;
@@ -37,7 +38,7 @@ public final class RoundRunner {
     /** When the protocol thread wakes by itself. Only that thread writes it, under the lock. */
     private long wakeAtNanos = System.nanoTime();
 
-    public RoundRunner(Mailbox<Input> mailbox, StopSignal stop, Watchdog watchdog) {
+    public RoundRunner(Mailbox<Input> mailbox, StopSignal stop, BlockedCalls watchdog) {
         this.watchdog = watchdog;
         this.mailbox = mailbox;
         this.stop = stop;

@@ -40,14 +40,14 @@ class ExportWriterTest {
     private static final int MIB = 1 << 20;
     private static final int STATE_MIB = 20;
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final long LIMIT_MINUTES = ApplyStallMonitor.EXPORT_LIMIT.toMinutes();
+    private static final long LIMIT_MINUTES = StallChecks.EXPORT_LIMIT.toMinutes();
 
     private final InMemoryDisk disk = new InMemoryDisk();
     private final FakeStore store = new FakeStore();
     private final List<String> warnings = new ArrayList<>();
     private DiskStore files;
     private SnapshotWriter snapshots;
-    private ApplyStallMonitor monitor;
+    private StallChecks monitor;
     private Runnable beforeEachMib = () -> {};
     private int writtenMib;
     private long now;
@@ -90,7 +90,13 @@ class ExportWriterTest {
                 new DiskSpace(store, MIB, board, protocol, log),
                 log,
                 SnapshotPolicy.exactly(1, Long.MAX_VALUE));
-        monitor = new ApplyStallMonitor(new ApplyProgress(), snapshots.exportProgress(), MINUTE, MINUTE, warnings::add);
+        monitor = new StallChecks(
+                new ApplyProgress(),
+                snapshots.exportProgress(),
+                MINUTE,
+                MINUTE,
+                MINUTE,
+                (kind, text) -> warnings.add(text));
     }
 
     @AfterEach
@@ -148,9 +154,9 @@ class ExportWriterTest {
         startExport();
         waiting.acquire();
 
-        assertThat(passMinutes(LIMIT_MINUTES + 1)).isEqualTo(ApplyStallMonitor.EXPORT_LIMIT.toNanos());
-        assertThat(monitor.isStalled()).isTrue();
-        assertThat(monitor.check(PeerStatuses.looking()).notReadyReason()).contains("stalled: writeTo");
+        assertThat(passMinutes(LIMIT_MINUTES + 1)).isEqualTo(StallChecks.EXPORT_LIMIT.toNanos());
+        assertThat(monitor.isStateMachineStalled()).isTrue();
+        assertThat(monitor.check(PeerStatuses.looking(), now).notReadyReason()).contains("stalled: writeTo");
         assertThat(warnings).singleElement().asString().contains("ExportWriterTest");
 
         for (int i = 1; i < STATE_MIB; i++) {
@@ -161,6 +167,6 @@ class ExportWriterTest {
         goOn.release();
         awaitExport();
         assertThat(passMinutes(2 * LIMIT_MINUTES)).isZero();
-        assertThat(monitor.check(PeerStatuses.looking())).isEqualTo(PeerStatuses.looking());
+        assertThat(monitor.check(PeerStatuses.looking(), now)).isEqualTo(PeerStatuses.looking());
     }
 }

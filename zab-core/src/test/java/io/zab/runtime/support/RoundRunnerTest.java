@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.concurrent.BlockedCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class RoundRunnerTest {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop = new StopSignal(mailbox, "test", new NodeLog("test", PeerId.of(1)));
-    private final RoundRunner rounds = new RoundRunner(mailbox, stop, new Watchdog(warning -> {}));
+    private final RoundRunner rounds = new RoundRunner(mailbox, stop, new BlockedCalls());
     private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, nanos -> nanos));
     private final CountDownLatch timerRound = new CountDownLatch(1);
     private volatile long sleepNanos = TimeUnit.HOURS.toNanos(1);

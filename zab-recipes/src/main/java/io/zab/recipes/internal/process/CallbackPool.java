@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.concurrent.BlockedCalls;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.transport.Waiting;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 final class CallbackPool {
     static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final int CHECKS_MAX = 15;
+    private static final String BLOCKED = "A recipe callback has not returned for over {} s. A blocked watcher or"
+            + " listener gets no further events, so move long work to a thread of your own. {}";
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int THREADS_MAX = 256;
     private static final int RESERVE_THREADS_MAX = 64;
@@ -54,12 +59,14 @@ final class CallbackPool {
     private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
     private final ThreadPoolExecutor pool = newPool(THREADS_MAX);
     private final ThreadPoolExecutor internal = newPool(1);
-    private final BlockedCallbacks blocked = new BlockedCallbacks(LOG::warn);
+    private final BlockedCalls blocked = new BlockedCalls();
     private final Stages outer = new Stages();
     private final Stages nested = new Stages();
     private volatile String name = "zab-recipes-callback";
     private volatile boolean saturated;
-    /** Confined to the timer thread. */
+
+    // Confined to the timer thread.
+    private long blockedCheckedAt = System.nanoTime();
     private long checkedAt = System.nanoTime();
 
     private final class Stages extends StageExecutor {
@@ -125,9 +132,8 @@ final class CallbackPool {
                 stages.recordProgress();
             }
             current.set(this);
-            BlockedCallbacks.Call call = null;
+            boolean watched = blocked.begin();
             try {
-                call = blocked.begin();
                 callback.run();
             } catch (OutOfMemoryError e) {
                 // Each recipe catches what the application throws, so this has cut the recipe's own work short.
@@ -136,9 +142,7 @@ final class CallbackPool {
                 LOG.warn("A recipe callback threw an exception", t);
             } finally {
                 current.set(null);
-                if (call != null) {
-                    blocked.end(call);
-                }
+                blocked.end(watched);
             }
         }
     }
@@ -208,7 +212,10 @@ final class CallbackPool {
      * until the timer thread must call again; {@link Long#MAX_VALUE} if the next callback will wake it.
      */
     long growIfStalled(long now) {
-        blocked.check(now);
+        if (now - blockedCheckedAt >= CHECK_NANOS) {
+            blockedCheckedAt = now;
+            blocked.check(CHECKS_MAX, CHECKS_MAX, thread -> LOG.warn(BLOCKED, CHECKS_MAX, thread));
+        }
         if (watch.get() == Watch.OFF) {
             return Long.MAX_VALUE;
         }

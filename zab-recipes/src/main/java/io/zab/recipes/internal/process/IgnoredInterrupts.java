@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.concurrent.BlockedCalls;
 import io.zab.recipes.Coordination;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -8,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Warns about tasks and handlers that still run long after their interrupt. The caller holds the process's monitor. */
 public final class IgnoredInterrupts {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-    static final long LIMIT_NANOS = BlockedCallbacks.CHECKS_MAX * BlockedCallbacks.CHECK_NANOS;
+    static final long LIMIT_NANOS = CallbackPool.CHECKS_MAX * CallbackPool.CHECK_NANOS;
 
     /** A lost session interrupts thousands of handlers at once, and each stack pauses the JVM. */
     static final int WARNINGS_PER_LIMIT = 10;
@@ -30,10 +31,10 @@ public final class IgnoredInterrupts {
             scheduler.after(LIMIT_NANOS, () -> recentWarnings--);
             LOG.warn(
                     "The code of {} is still running {} s after its interrupt, so it delays or overlaps its successor."
-                            + " Make it return when it is interrupted. The thread {}",
+                            + " Make it return when it is interrupted. {}",
                     label,
-                    BlockedCallbacks.CHECKS_MAX,
-                    BlockedCallbacks.describe(thread));
+                    CallbackPool.CHECKS_MAX,
+                    BlockedCalls.describe(thread));
         }
     }
 }

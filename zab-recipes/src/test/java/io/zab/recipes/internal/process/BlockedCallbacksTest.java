@@ -49,7 +49,7 @@ class BlockedCallbacksTest {
 
     private long warningsAfter(int checks) {
         for (int i = 0; i < checks; i++) {
-            now += 60 * BlockedCallbacks.CHECK_NANOS;
+            now += 60 * CallbackPool.CHECK_NANOS;
             pool.growIfStalled(now);
         }
         return lines.list.stream()
@@ -59,7 +59,7 @@ class BlockedCallbacksTest {
 
     @Test
     void blockedCallbackIsReportedOnceWithItsStack() {
-        assertThat(warningsAfter(BlockedCallbacks.CHECKS_MAX)).isZero();
+        assertThat(warningsAfter(CallbackPool.CHECKS_MAX)).isZero();
         assertThat(warningsAfter(100)).isOne();
     }
 

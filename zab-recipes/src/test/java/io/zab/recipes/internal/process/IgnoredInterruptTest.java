@@ -92,7 +92,7 @@ class IgnoredInterruptTest {
             flooded.acquire(20);
 
             Semaphore due = new Semaphore(0);
-            long limit = TimeUnit.SECONDS.toNanos(BlockedCallbacks.CHECKS_MAX + 1);
+            long limit = TimeUnit.SECONDS.toNanos(CallbackPool.CHECKS_MAX + 1);
             process.runLocked(() -> process.scheduler().after(limit, due::release));
             due.acquire();
             mayReturn.complete(null);

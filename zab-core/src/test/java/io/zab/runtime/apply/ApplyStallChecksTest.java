@@ -8,13 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ApplyStallMonitorTest {
+class ApplyStallChecksTest {
     private static final long STEP = 100_000_000;
 
     private final ApplyProgress progress = new ApplyProgress();
     private final List<String> warnings = new ArrayList<>();
-    private final ApplyStallMonitor monitor = new ApplyStallMonitor(
-            progress, new ApplyProgress(), Duration.ofSeconds(3), Duration.ofNanos(STEP), warnings::add);
+    private final StallChecks monitor = new StallChecks(
+            progress,
+            new ApplyProgress(),
+            Duration.ofSeconds(3),
+            Duration.ofSeconds(1),
+            Duration.ofNanos(STEP),
+            (kind, text) -> warnings.add(text));
     private long now;
 
     private long pass(int steps) {
@@ -33,11 +38,11 @@ class ApplyStallMonitorTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("state machine stalled", "\tat ", "ApplyStallMonitorTest");
-        assertThat(monitor.check(PeerStatuses.looking()).notReadyReason()).contains("10000 ms");
+                .contains("state machine stalled", "\tat ", "ApplyStallChecksTest");
+        assertThat(monitor.check(PeerStatuses.looking(), now).notReadyReason()).contains("10000 ms");
         progress.onTransaction(0, 1);
         assertThat(pass(1)).isZero();
-        assertThat(monitor.check(PeerStatuses.looking())).isEqualTo(PeerStatuses.looking());
+        assertThat(monitor.check(PeerStatuses.looking(), now)).isEqualTo(PeerStatuses.looking());
     }
 
     @Test

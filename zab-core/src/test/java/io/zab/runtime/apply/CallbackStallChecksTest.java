@@ -1,10 +1,11 @@
-package io.zab.runtime.request;
+package io.zab.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.NodeListener;
 import io.zab.PeerId;
 import io.zab.runtime.admission.Permits;
+import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.support.NodeLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The callbacks run on the test's thread, and let time pass before they return. */
-class CallbackStallMonitorTest {
+class CallbackStallChecksTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final List<String> warnings = new ArrayList<>();
@@ -21,14 +22,19 @@ class CallbackStallMonitorTest {
             new NodeListener() {},
             new Permits(10, 1000, SECOND, System::nanoTime),
             new NodeLog("test", PeerId.of(1)));
-    private final CallbackStallMonitor monitor =
-            new CallbackStallMonitor(callbacks, Duration.ofSeconds(3), SECOND, warnings::add);
+    private final StallChecks monitor = new StallChecks(
+            new ApplyProgress(),
+            new ApplyProgress(),
+            Duration.ofSeconds(3),
+            SECOND,
+            SECOND,
+            (kind, text) -> warnings.add(text));
     private long now;
 
     private void spend(int checks, Duration each) {
         for (int i = 0; i < checks; i++) {
             now += each.toNanos();
-            monitor.check(now);
+            monitor.checkCallbacks(callbacks, now);
         }
     }
 
@@ -36,7 +42,7 @@ class CallbackStallMonitorTest {
     void blockedListenerIsReportedOnceWithItsStack() {
         callbacks.notifyListener(listener -> spend(20, SECOND));
 
-        assertThat(warnings).singleElement().asString().contains("callback blocked", "MonitorTest.spend");
+        assertThat(warnings).singleElement().asString().contains("callback blocked", "ChecksTest.spend");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.zab.runtime.status;
+package io.zab.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,8 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DiskStallMonitorTest {
-    private final DiskStallMonitor disk = new DiskStallMonitor(Duration.ofSeconds(1), Duration.ofSeconds(1));
+class DiskStallChecksTest {
+    private final StallChecks disk = new StallChecks(
+            new ApplyProgress(),
+            new ApplyProgress(),
+            Duration.ofSeconds(3),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1),
+            (kind, text) -> {});
 
     /** The status of a ready follower with the given last and durable counters. */
     private static PeerStatus follower(long last, long durable) {
