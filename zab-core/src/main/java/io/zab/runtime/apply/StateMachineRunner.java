@@ -8,6 +8,7 @@ import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.SkippedState;
+import io.zab.runtime.mount.SnapshotSection;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Checkpoint;
@@ -180,32 +181,19 @@ public final class StateMachineRunner {
                     "the snapshot at " + zxid + " cannot be restored: the data directory is closed",
                     new IllegalStateException("closed"));
         }
-        ReadErrorTracker failure = new ReadErrorTracker();
+        SnapshotRestore restore = new SnapshotRestore(zxid, progress, warning -> log.warn(warning, null));
         long began = System.nanoTime();
-        long length;
         try {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
-            length = opening(zxid, () -> store.snapshotBytes(zxid));
-            InputStream file = failure.wrap(opening(zxid, () -> store.openSnapshot(zxid)));
-            try (DataInputStream in = new DataInputStream(new ProgressInput(file, zxid, length, progress))) {
-                if (format != Checkpoint.SNAPSHOT_FORMAT) {
-                    database().beginRestore();
-                }
-                long unread = machines.restore(format, in, () -> failure.open(() -> store.openSnapshot(zxid)));
-                if (unread > 0) {
-                    log.warn(
-                            "the state machine left " + unread + " bytes of the snapshot at " + zxid
-                                    + " unread, so its state may be incomplete. Check that restore reads everything"
-                                    + " that writeTo wrote. If it ignores these bytes on purpose, skip them to silence"
-                                    + " this warning",
-                            null);
-                }
-            }
+            long length = opening(zxid, () -> store.snapshotBytes(zxid));
+            SnapshotRestore.Access<InputStream> file = () -> store.openSnapshot(zxid);
+            restore.run(this::replaceState, format, length, opening(zxid, file), file);
+            return new Restored(length, System.nanoTime() - began);
         } catch (StoreFailure | StateMachineFailure e) {
-            failure.rethrow(zxid);
+            restore.stopOnReadError();
             throw e;
         } catch (Throwable t) {
-            failure.rethrow(zxid);
+            restore.stopOnReadError();
             throw new StateMachineFailure(
                     "the state machine could not restore the snapshot at " + zxid + ": " + t
                             + ". This node stops; its data is intact. Fix the state machine and restart",
@@ -214,11 +202,16 @@ public final class StateMachineRunner {
             users.leave();
             progress.accept("");
         }
-        failure.rethrow(zxid); // the state machine may have swallowed a read error
-        return new Restored(length, System.nanoTime() - began);
     }
 
-    private static <T> T opening(Zxid zxid, ReadErrorTracker.Access<T> access) {
+    private long replaceState(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+        if (format != Checkpoint.SNAPSHOT_FORMAT) {
+            database().beginRestore();
+        }
+        return machines.restore(format, in, again);
+    }
+
+    private static <T> T opening(Zxid zxid, SnapshotRestore.Access<T> access) {
         try {
             return access.get();
         } catch (IOException | RuntimeException e) {

@@ -1,13 +1,10 @@
 package io.zab.runtime.backup;
 
 import io.zab.DataDirectoryException;
-import io.zab.PeerId;
 import io.zab.SalvagePlan;
 import io.zab.StoredTransaction;
-import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.Zxid;
-import io.zab.message.BootId;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.mount.DeferredReplay;
@@ -19,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /** A directory's history up to a chosen record, which may be inside a batch. It uses no state machine. */
@@ -63,24 +59,11 @@ final class PartialHistory {
     /** Passes on the transactions that take effect, up to {@code end}. */
     private static Applier replay(StoredHistory history, Zxid end, Consumer<StoredTransaction> reader)
             throws IOException {
-        Applier applier = new Applier(PeerId.of(1), new BootId(UUID.randomUUID()), history.snapshot());
-        Applier.Sink sink = new Applier.Sink() {
-            @Override
-            public byte[] transaction(int mount, Transaction transaction) {
-                if (!transaction.zxid().isAfter(end)) {
-                    reader.accept(new StoredTransaction(mount, transaction));
-                }
-                return new byte[0];
-            }
-
-            @Override
-            public void completed(long sequence, Zxid zxid, byte[] result) {}
-        };
-        history.readLog(batch -> {
-            if (!batch.first().isAfter(end)) {
-                applier.apply(batch, sink);
-            }
-        });
+        Applier applier = OfflineReplay.readLog(
+                history,
+                end,
+                (mount, transaction) -> reader.accept(new StoredTransaction(mount, transaction)),
+                place -> {});
         if (applier.applied().isBefore(end)) {
             throw new ZabException("The log has no record " + end + ". The last one before it is " + applier.applied()
                     + ". Check the zxid, or use another node's directory");

@@ -1,31 +1,23 @@
 package io.zab.runtime.backup;
 
+import static io.zab.runtime.backup.OfflineReplay.LOG;
+
 import io.zab.DataDirectoryException;
-import io.zab.PeerId;
 import io.zab.SalvagePlan;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.StoredTransaction;
-import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.Zxid;
-import io.zab.message.BootId;
 import io.zab.message.SnapshotHeader;
-import io.zab.protocol.Applier;
-import io.zab.runtime.apply.ReadErrorTracker;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.OpenViews;
-import io.zab.runtime.mount.SnapshotSection;
 import io.zab.runtime.mount.StateMachineFailure;
-import io.zab.runtime.ondisk.OfflineDatabase;
 import io.zab.runtime.ondisk.OnDiskMachine;
 import io.zab.storage.BackupFile;
-import io.zab.storage.RepairFiles;
 import io.zab.storage.StoredHistory;
-import io.zab.storage.disk.FileDisk;
 import io.zab.storage.disk.NewFile;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,22 +25,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Replays a stopped node's snapshot and log into empty state machines, and writes the result as a backup. */
 public final class Salvage {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.Backups");
-    private static final byte[] NO_RESULT = {};
-
-    /** The id only selects the results that an applier reports, and a salvage ignores them. */
-    private static final PeerId ANY_PEER = PeerId.of(1);
-
     private final Path directory;
     private final MountTable machines;
     private final @Nullable OnDiskMachine onDisk;
@@ -133,21 +116,13 @@ public final class Salvage {
         return part;
     }
 
-    private interface Query<T> {
-        T read(StoredHistory history) throws IOException;
-    }
-
     private interface BackupWriter {
         Zxid write(StoredHistory history, NewFile target) throws IOException;
     }
 
-    private static <T> T read(Path directory, Query<T> query) {
-        requireDirectory(directory);
-        try (FileDisk disk = FileDisk.readOnly(directory)) {
-            lock(disk);
-            try (StoredHistory history = StoredHistory.open(disk)) {
-                return query.read(history);
-            }
+    private static <T> T read(Path directory, OfflineReplay.Query<T> query) {
+        try {
+            return OfflineReplay.read(directory, "a salvage", query);
         } catch (IOException e) {
             throw new ZabException("Cannot read " + directory + ": " + e + ". Check the disk and permissions", e);
         }
@@ -182,34 +157,26 @@ public final class Salvage {
     }
 
     private static Zxid salvage(Path directory, Path file, BackupWriter writer) {
-        requireDirectory(directory);
-        try (FileDisk disk = FileDisk.readOnly(directory)) {
-            requireOutside(directory, file);
-            if (disk.exists(RepairFiles.MARKER)) {
-                throw new DataDirectoryException("The state in " + directory
-                        + " differed from that of the other nodes. Salvage another node's directory, or delete the file "
-                        + RepairFiles.MARKER + " in this one to accept its state");
-            }
-            lock(disk);
-            try (NewFile target = NewFile.create(file);
-                    StoredHistory history = StoredHistory.open(disk)) {
+        try {
+            return OfflineReplay.read(directory, "a salvage", history -> {
+                requireOutside(directory, file);
+                String objection = OfflineReplay.outOfService(directory);
+                if (objection != null) {
+                    throw new DataDirectoryException(objection);
+                }
                 String rollback = history.rollback();
                 if (rollback != null) {
                     LOG.warn("{}: {}. Prefer another node's directory if one has survived", directory, rollback);
                 }
-                return writer.write(history, target);
-            }
+                try (NewFile target = NewFile.create(file)) {
+                    return writer.write(history, target);
+                }
+            });
         } catch (IOException e) {
             throw new ZabException(
                     "Cannot salvage " + directory + " into " + file + ": " + e
                             + ". Check the disks, permissions and free space. The directory is unchanged",
                     e);
-        }
-    }
-
-    private static void requireDirectory(Path directory) {
-        if (!Files.isDirectory(directory)) {
-            throw new DataDirectoryException(directory + " is not a directory");
         }
     }
 
@@ -236,14 +203,6 @@ public final class Salvage {
         }
     }
 
-    private static void lock(FileDisk disk) throws IOException {
-        try {
-            disk.lock("a salvage");
-        } catch (DataDirectoryException e) {
-            throw new DataDirectoryException("Only a stopped node can be salvaged or inspected. " + e.getMessage(), e);
-        }
-    }
-
     /**
      * Replays the history and writes the backup.
      *
@@ -259,35 +218,22 @@ public final class Salvage {
         }
         // The lost records may have issued fencing tokens in later epochs, which a restore must exceed.
         long highestEpoch = plan.needsConfirmation() ? plan.highestEpoch() : 0;
-        if (onDisk == null) {
-            return replay(history, cut, highestEpoch, target);
-        }
-        try (OfflineDatabase database = new OfflineDatabase(onDisk, target.directory())) {
-            Zxid position = database.open(directory, history);
+        try (OfflineReplay replay = new OfflineReplay(directory, machines, this::failed)) {
+            Zxid position = onDisk == null
+                    ? Zxid.NONE
+                    : replay.attach(onDisk, target.directory()).open(directory, history);
             if (position.isAfter(last)) {
                 ifAhead.accept(position);
             }
-            machines.useDatabase(database);
-            return replay(history, cut, Math.max(highestEpoch, position.epoch()), target);
+            SnapshotHeader reached = replay.replay(history, last).snapshotHeader();
+            SnapshotHeader header = cut != null ? cut : Objects.requireNonNull(reached, "the history has no seal");
+            return publish(header, Math.max(highestEpoch, position.epoch()), target);
         } catch (UncheckedIOException e) {
             throw failed("commit", e, "");
         }
     }
 
-    private Zxid replay(StoredHistory history, @Nullable SnapshotHeader cut, long highestEpoch, NewFile target)
-            throws IOException {
-        Applier applier = new Applier(ANY_PEER, new BootId(UUID.randomUUID()), history.snapshot());
-        history.readSnapshot(this::restore);
-        Applier.Sink sink = new Replay();
-        machines.database().endRestore(applier.place());
-        history.readLog(batch -> {
-            if (!batch.first().isAfter(last)) {
-                applier.apply(batch, sink);
-                machines.database().afterBatch(applier.place());
-            }
-        });
-        SnapshotHeader header =
-                cut != null ? cut : Objects.requireNonNull(applier.snapshotHeader(), "the history has no seal");
+    private Zxid publish(SnapshotHeader header, long highestEpoch, NewFile target) throws IOException {
         try (OpenViews.Group views = machines.views().newGroup()) {
             Snapshot view = Objects.requireNonNull(machines.snapshot(views), "snapshot returned null");
             BackupFile.write(target, header, machines.snapshotFormat(), highestEpoch, view, () -> {}, () -> {});
@@ -301,25 +247,6 @@ public final class Salvage {
         return header.zxid();
     }
 
-    private void restore(int format, StoredHistory.Source state) throws IOException {
-        ReadErrorTracker reads = new ReadErrorTracker();
-        SnapshotSection.Source source = () -> new DataInputStream(reads.wrap(state.open()));
-        long unread;
-        try (DataInputStream in = source.open()) {
-            unread = machines.restore(format, in, source);
-        } catch (IOException | RuntimeException e) {
-            reads.rethrow();
-            throw failed("restore the snapshot", e, "");
-        }
-        reads.rethrow(); // the state machine may have swallowed a read error
-        if (unread > 0) {
-            LOG.warn(
-                    "{}: the state machine left {} bytes of the snapshot unread, so the backup may be incomplete",
-                    directory,
-                    unread);
-        }
-    }
-
     private ZabException failed(String action, Exception thrown, String lastResort) {
         // The message of a StateMachineFailure gives a remedy for a running node.
         Throwable cause =
@@ -330,27 +257,5 @@ public final class Salvage {
                         + " their code, \"zab salvage --up-to " + last + "\" keeps the whole history."
                         + " The directory is unchanged" + lastResort,
                 cause);
-    }
-
-    private final class Replay implements Applier.Sink {
-        @Override
-        public byte[] transaction(int mount, Transaction transaction) {
-            try {
-                if (!transaction.zxid().isAfter(last)) {
-                    machines.apply(mount, transaction);
-                }
-                return NO_RESULT;
-            } catch (IOException | RuntimeException e) {
-                // Such a failure means a missing state machine or codec, which is no reason to give up writes.
-                boolean lacksCode = e instanceof StateMachineFailure;
-                throw failed(
-                        "apply transaction " + transaction.zxid(),
-                        e,
-                        lacksCode ? "" : ". " + StateMachineFailure.lastResort(transaction.zxid()));
-            }
-        }
-
-        @Override
-        public void completed(long sequence, Zxid zxid, byte[] result) {}
     }
 }

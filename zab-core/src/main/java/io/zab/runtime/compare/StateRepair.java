@@ -6,22 +6,20 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.protocol.control.CheckRecord.Repair;
-import io.zab.runtime.apply.ProgressInput;
-import io.zab.runtime.apply.ReadErrorTracker;
+import io.zab.runtime.apply.SnapshotRestore;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.SkippedState;
-import io.zab.runtime.mount.SnapshotSection;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import io.zab.storage.RepairFiles;
 import io.zab.storage.Store;
 import io.zab.storage.ViewOutput;
-import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -142,19 +140,20 @@ public final class StateRepair {
         String kept = keep(header, ownFormat, cancel);
         endViews(cancel);
         MountedDatabase database = context.machines().database();
+        Consumer<String> warnings = text -> context.log().warn(text, null);
         database.beginRepair();
         try {
+            SnapshotRestore copy = new SnapshotRestore(position, context.board()::publishProgress, warnings);
             restore(
-                    context.disk(),
+                    copy,
                     context.machines()::restore,
+                    context.disk(),
                     RepairFiles.unpublished(position),
                     position,
-                    format,
-                    new ReadErrorTracker(),
-                    context.board()::publishProgress);
+                    format);
         } catch (IOException | RuntimeException unreadable) {
             database.abandonRepair();
-            restoreKept(context.disk(), context.machines(), kept, position, ownFormat);
+            restoreKept(context.disk(), context.machines(), kept, position, ownFormat, warnings);
             throw new IOException("it cannot restore the copy: " + unreadable.getMessage(), unreadable);
         }
         database.endRestore(header.place());
@@ -176,12 +175,13 @@ public final class StateRepair {
     }
 
     /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */
-    static void restoreKept(Disk disk, MountTable machines, String path, Zxid position, int format) {
-        ReadErrorTracker reads = new ReadErrorTracker();
+    static void restoreKept(
+            Disk disk, MountTable machines, String path, Zxid position, int format, Consumer<String> warnings) {
+        SnapshotRestore own = new SnapshotRestore(position, text -> {}, warnings);
         try {
-            restore(disk, machines::restoreBesideDatabase, path, position, format, reads, text -> {});
+            restore(own, machines::restoreBesideDatabase, disk, path, position, format);
         } catch (IOException | RuntimeException e) {
-            reads.rethrow(position);
+            own.stopOnReadError();
             throw new StateMachineFailure(
                     "the state machine could restore neither the copy nor its own state: " + e
                             + ". This node stops; its data is intact. Fix restore and restart",
@@ -189,26 +189,13 @@ public final class StateRepair {
         }
     }
 
-    private interface Restorer {
-        long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException;
-    }
-
     private static void restore(
-            Disk disk,
-            Restorer machines,
-            String path,
-            Zxid position,
-            int format,
-            ReadErrorTracker reads,
-            Consumer<String> progress)
+            SnapshotRestore restore, SnapshotRestore.Target machines, Disk disk, String path, Zxid position, int format)
             throws IOException {
-        try (DiskFile file = reads.track(() -> disk.open(path, false))) {
-            SnapshotSection.Source source = () -> reads.open(() -> RepairFiles.read(file, path, position));
-            long bytes = reads.track(file::size);
-            machines.restore(
-                    format, new DataInputStream(new ProgressInput(source.open(), position, bytes, progress)), source);
+        try (DiskFile file = restore.track(() -> disk.open(path, false))) {
+            SnapshotRestore.Access<InputStream> state = () -> RepairFiles.read(file, path, position);
+            restore.run(machines, format, restore.track(file::size), restore.track(state), state);
         }
-        reads.rethrow(); // The state machine may have swallowed a read error.
     }
 
     /** Ends the views of backups, which begin again after the repair. */

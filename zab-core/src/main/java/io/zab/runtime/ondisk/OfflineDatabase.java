@@ -42,11 +42,11 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
         control.beginRestore();
     }
 
-    /** Opens a copy of the database that the history's checkpoint names, or else an empty one. Returns its position. */
+    /** Opens a copy of the database that the history's checkpoint names for this mount, or else an empty one. Returns its position. */
     public Zxid open(Path directory, StoredHistory history) throws IOException {
         Checkpoint checkpoint = history.checkpoint();
         SnapshotHeader header = history.snapshot();
-        if (checkpoint == null || header == null) {
+        if (checkpoint == null || header == null || checkpoint.mount() != mount) {
             openEmpty();
             return Zxid.NONE;
         }

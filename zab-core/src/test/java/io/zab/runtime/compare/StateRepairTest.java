@@ -14,7 +14,8 @@ class StateRepairTest {
     @Test
     void unreadableOwnStateIsADiskFailure() {
         MountTable machines = new MountTable((StateMachine) null, List.of(), active -> {});
-        assertThatThrownBy(() -> StateRepair.restoreKept(new InMemoryDisk(), machines, "missing", Zxid.of(1, 0), 2))
+        assertThatThrownBy(() ->
+                        StateRepair.restoreKept(new InMemoryDisk(), machines, "missing", Zxid.of(1, 0), 2, text -> {}))
                 .isNotInstanceOf(StateMachineFailure.class)
                 .hasMessageContaining("Check the disk");
     }

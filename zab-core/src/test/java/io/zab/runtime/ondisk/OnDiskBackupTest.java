@@ -4,6 +4,10 @@ import static io.zab.runtime.ondisk.TallyCluster.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DataDirectoryException;
@@ -13,6 +17,7 @@ import io.zab.SalvagePlan;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.runtime.ondisk.TallyCluster.Add;
+import io.zab.storage.RepairFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Backups, salvages and loads of a typed state machine on disk, whose database is ahead of its checkpoint. */
 @Timeout(120)
@@ -131,6 +137,25 @@ class OnDiskBackupTest {
 
         assertThat(tally.open).isFalse();
         assertThat(tally.folder).doesNotExist();
+    }
+
+    @Test
+    void loadWarnsAboutANodeThatIsOutOfService() throws IOException {
+        cluster.stop(1);
+        Files.createFile(directory.resolve(RepairFiles.MARKER));
+        Logger logger = (Logger) LoggerFactory.getLogger(Backups.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            assertThat(load(directory)).isEqualTo(111);
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
+
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains(directory + " differed"));
     }
 
     @Test

@@ -12,10 +12,10 @@ import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
 /** The node detects a read error even if the state machine treats it as the end of the snapshot. */
-class ReadErrorTrackerTest {
+class SnapshotRestoreTest {
     private static final Zxid ZXID = Zxid.of(1, 2);
 
-    private final ReadErrorTracker failure = new ReadErrorTracker();
+    private final SnapshotRestore restore = new SnapshotRestore(ZXID, text -> {}, text -> {});
 
     private static final class FailingDisk extends InputStream {
         @Override
@@ -38,14 +38,22 @@ class ReadErrorTrackerTest {
         void from(DataInputStream in) throws IOException;
     }
 
+    private static void run(SnapshotRestore restore, InputStream file, Reading reading) throws IOException {
+        SnapshotRestore.Target careless = (format, in, again) -> {
+            try {
+                reading.from(in);
+            } catch (IOException e) {
+                // Swallow it, as a careless state machine would.
+            }
+            return 0;
+        };
+        restore.run(careless, 1, 0, file, () -> file);
+    }
+
     private void assertNoted(Reading reading) {
-        ReadErrorTracker each = new ReadErrorTracker();
-        try (DataInputStream in = new DataInputStream(each.wrap(new FailingDisk()))) {
-            reading.from(in);
-        } catch (IOException e) {
-            // Swallow it, as a careless state machine would.
-        }
-        assertThatThrownBy(() -> each.rethrow(ZXID))
+        SnapshotRestore each = new SnapshotRestore(ZXID, text -> {}, text -> {});
+        assertThatThrownBy(() -> run(each, new FailingDisk(), reading)).hasMessage("thrown by a test");
+        assertThatThrownBy(each::stopOnReadError)
                 .isInstanceOf(StoreFailure.class)
                 .hasMessageContaining("thrown by a test");
     }
@@ -62,24 +70,21 @@ class ReadErrorTrackerTest {
 
     @Test
     void endOfStreamIsNotAFailure() throws IOException {
-        InputStream in = failure.wrap(new ByteArrayInputStream(new byte[2]));
+        run(restore, new ByteArrayInputStream(new byte[2]), in -> in.skipNBytes(5));
 
-        in.skip(5);
-        in.read();
-
-        assertThatCode(() -> failure.rethrow(ZXID)).doesNotThrowAnyException();
+        assertThatCode(restore::stopOnReadError).doesNotThrowAnyException();
     }
 
     @Test
     void recordsAFailureToClose() {
         IOException error = new IOException("cannot delete the retired snapshot");
-        InputStream in = failure.wrap(new ByteArrayInputStream(new byte[0]) {
+        InputStream in = new ByteArrayInputStream(new byte[0]) {
             @Override
             public void close() {
                 throw new UncheckedIOException(error);
             }
-        });
-        assertThatThrownBy(in::close).hasMessageContaining("retired snapshot");
-        assertThatThrownBy(failure::rethrow).isSameAs(error);
+        };
+        assertThatThrownBy(() -> run(restore, in, InputStream::close)).hasMessageContaining("retired snapshot");
+        assertThatThrownBy(restore::rethrowReadError).isSameAs(error);
     }
 }
