@@ -15,6 +15,7 @@ import io.zab.storage.Disk;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class Deployment {
     final Map<Integer, SimDisk> disks = new HashMap<>();
     final Map<Integer, Release> releases = new HashMap<>();
     final Map<Integer, List<Integer>> peerLists = new HashMap<>();
+    final boolean hasDatabases;
     final boolean followsPeers;
     final int snapshotTransactions;
     private final boolean fewRequests;
@@ -46,7 +48,8 @@ final class Deployment {
     boolean joinOnly;
     boolean holdsUpgrades;
 
-    Deployment(String cluster, SplittableRandom random) {
+    Deployment(String cluster, boolean hasDatabases, SplittableRandom random) {
+        this.hasDatabases = hasDatabases;
         this.cluster = cluster;
         this.followsPeers = random.nextBoolean();
         this.snapshotTransactions = 32 << random.nextInt(3);
@@ -59,11 +62,18 @@ final class Deployment {
         return releases.getOrDefault(id, release);
     }
 
-    ManagedNode start(int id, Incarnation process, Transport transport, Mount<?, ?, ?> account) {
+    ManagedNode start(
+            int id, Incarnation process, Transport transport, Mount<?, ?, ?> account, SplittableRandom choices) {
         var network = new TransportSettings(NettyTransport.builder(), transport, null);
         NodeSettings settings = new NodeSettings(settings(id), ZabNode.builder(), network);
         Consumer<ZabNodeBuilder> setup = builder -> {
-            builder.stateMachine(process.ledger).listener(process).mount(account);
+            builder.stateMachine(hasDatabases ? process.database : process.ledger)
+                    .listener(process)
+                    .mount(account);
+            if (hasDatabases) {
+                stateFolder(disks.get(id));
+                builder.checkpoints(choices.nextInt(8) > 0);
+            }
             if (id != STATELESS) {
                 builder.storage(storageOn(process.disk.forNode()));
                 releaseOf(id).newOtherMounts().forEach(builder::mount);
@@ -125,6 +135,20 @@ final class Deployment {
         values.set(Key.SNAPSHOT_TRANSACTIONS, String.valueOf(snapshotTransactions));
         values.set(Key.SNAPSHOT_LOG_SIZE, "1MB");
         return values;
+    }
+
+    /**
+     * Returns the real folder for the databases of a simulated disk, and creates it at the first call. Each later process finds
+     * it, because its view of the disk equals the disk.
+     */
+    static Path stateFolder(SimDisk disk) {
+        try {
+            var of = Class.forName("io.zab.runtime.ondisk.TemporaryFolder").getDeclaredMethod("of", Object.class);
+            of.setAccessible(true);
+            return (Path) of.invoke(null, disk);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("TemporaryFolder gave no folder for " + disk.describe(), e);
+        }
     }
 
     /** The public API offers no storage on a custom disk. */

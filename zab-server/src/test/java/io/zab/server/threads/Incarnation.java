@@ -33,6 +33,7 @@ final class Incarnation implements NodeListener {
 
     final SharedDisk disk;
     final RecordingMachine ledger;
+    final RecordingDatabase database;
     final ZabNode node;
 
     private final ApplyOrderCheck order;
@@ -63,6 +64,7 @@ final class Incarnation implements NodeListener {
         if (random.nextBoolean()) {
             executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         }
+        this.database = new RecordingDatabase(ledger, order, this.disk, random.split());
         this.node = starter.apply(this);
         String quarantine = node.status().quarantine();
         order.check(quarantine == null, "NoFalseCorruption", "a start created %s without any corruption", quarantine);
@@ -174,7 +176,7 @@ final class Incarnation implements NodeListener {
             case CLOSED -> true;
             case CLUSTER_REPLACED -> orphaned;
             case STORAGE_FAILED -> disk.hasFailed();
-            case STATE_MACHINE_FAILED -> mayFail;
+            case STATE_MACHINE_FAILED -> mayFail || disk.isGone();
             default -> false;
         };
         order.check(change.to() != Role.STOPPED || excused, "StopsForACause", "process %d: %s", number, change);

@@ -40,8 +40,12 @@ final class OperatedRun extends ThreadedRun {
 
     OperatedRun(long seed, Duration waitMax, Path folder) {
         super(seed, waitMax);
-        deployment = new Deployment(cluster, random.split());
+        deployment = new Deployment(cluster, hasDatabases(seed), random.split());
         restores = new Restores(this, resizes, folder.resolve(cluster));
+    }
+
+    static boolean hasDatabases(long seed) {
+        return seed % 2 == 0;
     }
 
     @Override
@@ -91,7 +95,7 @@ final class OperatedRun extends ThreadedRun {
         return new Incarnation(number, disk, order, choices, process -> {
             var account = deployment.releaseOf(id).newAccount();
             Transport transport = network.transport();
-            ManagedNode started = deployment.start(id, process, transport, account);
+            ManagedNode started = deployment.start(id, process, transport, account, choices);
             transports.put(id, transport);
             clients.put(id, workload.join(id, started.coordination(), account));
             services.openPort(id, started);

@@ -48,6 +48,9 @@ public final class OperatedRuns implements Callable<Integer> {
     @Option(names = "--operations", split = ",", description = "Run this list once, with the settings of the seed.")
     List<Operation> operations = new ArrayList<>();
 
+    @Option(names = "--on-disk", description = "Run only the even seeds, whose nodes have databases.")
+    boolean onDisk;
+
     @Option(names = "--log", description = "The nodes' log level. INFO also logs each operation.")
     String log = "OFF";
 
@@ -69,7 +72,8 @@ public final class OperatedRuns implements Callable<Integer> {
         AtomicInteger performed = new AtomicInteger();
         Path folder = Files.createTempDirectory("zab-operations");
         var seeds = LongStream.range(first, first + (operations.isEmpty() ? runs : 1))
-                .takeWhile(seed -> seed == first || inTime.getAsBoolean());
+                .takeWhile(seed -> seed == first || inTime.getAsBoolean())
+                .filter(seed -> !onDisk || OperatedRun.hasDatabases(seed));
         try {
             int failed = new ThreadedRuns(atOnce, log)
                     .run(

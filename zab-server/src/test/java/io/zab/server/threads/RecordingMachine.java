@@ -48,6 +48,10 @@ final class RecordingMachine implements StateMachine {
         whileWriting.set(action);
     }
 
+    void runWritingAction() {
+        whileWriting.getAndSet(NOTHING).run();
+    }
+
     /** Must be called on the apply thread. */
     int size() {
         return requests.size();
@@ -60,18 +64,26 @@ final class RecordingMachine implements StateMachine {
         return ByteBuffer.allocate(Integer.BYTES).putInt(size() - 1).array();
     }
 
-    private void add(long request) {
+    List<Long> requests() {
+        return List.copyOf(requests);
+    }
+
+    void clear() {
+        requests.clear();
+    }
+
+    void add(long request) {
         order.holds(size(), request);
         requests.add(request);
     }
 
     @Override
     public Snapshot snapshot() {
-        List<Long> view = List.copyOf(requests);
+        List<Long> view = requests();
         return file -> {
             try (DataOutputStream out = new DataOutputStream(swallowsIoErrors ? new PrintStream(file) : file)) {
                 out.writeInt(paddingBytes);
-                whileWriting.getAndSet(NOTHING).run();
+                runWritingAction();
                 out.write(new byte[paddingBytes]);
                 out.writeInt(view.size());
                 for (long request : view) {

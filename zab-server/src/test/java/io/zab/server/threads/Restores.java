@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** Takes backups, and replaces the cluster with one that is restored from a backup or a salvaged directory. */
 final class Restores {
@@ -99,7 +100,7 @@ final class Restores {
         run.services.restart();
     }
 
-    /** Salvages the voter with the highest zxid, with or without the application's code. */
+    /** Salvages the voter with the highest zxid, with or without the application's code. A database needs the code. */
     private Path salvage(SplittableRandom choices) throws IOException {
         TreeMap<Zxid, Path> directories = new TreeMap<>();
         for (int id : run.deployment.voters) {
@@ -109,13 +110,16 @@ final class Restores {
         Path survivor = directories.lastEntry().getValue();
         checkAccount(survivor, run.workload.acknowledgedBalance());
         Path file = newPath();
-        if (choices.nextBoolean()) {
+        if (choices.nextBoolean() && !run.deployment.hasDatabases) {
             Backups.salvageUpTo(survivor, Backups.planSalvage(survivor, directories.lastKey()), file);
         } else {
             List<Mount<?, ?, ?>> mounts = new ArrayList<>(run.deployment.release.newOtherMounts());
             mounts.add(run.deployment.release.newAccount());
             mounts.add(Coordination.create().mount());
-            Backups.salvage(survivor, new RecordingMachine(run.order, choices), mounts, file);
+            RecordingMachine ledger = new RecordingMachine(run.order, choices);
+            var database =
+                    new RecordingDatabase(ledger, run.order, new SharedDisk(new SimDisk("salvage", choices)), choices);
+            Backups.salvage(survivor, run.deployment.hasDatabases ? database : ledger, mounts, file);
         }
         return file;
     }
@@ -129,6 +133,15 @@ final class Restores {
                 file.read(0, bytes);
                 Files.createDirectories(directory.resolve(name).getParent());
                 Files.write(directory.resolve(name), bytes.array());
+            }
+        }
+        if (run.deployment.hasDatabases) {
+            Path state = Deployment.stateFolder(disk);
+            try (Stream<Path> entries = Files.walk(state)) {
+                // Closing a copied lock file would release this process's lock.
+                for (Path entry : entries.filter(each -> !each.endsWith("LOCK")).toList()) {
+                    Files.copy(entry, directory.resolve("state").resolve(state.relativize(entry)));
+                }
             }
         }
         return directory;

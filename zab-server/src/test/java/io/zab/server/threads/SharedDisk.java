@@ -32,6 +32,20 @@ final class SharedDisk {
         }
     }
 
+    interface Work {
+        void run() throws IOException;
+    }
+
+    /** Does I/O on other files of the same machine, atomically with respect to the end of the process. */
+    void whilePowered(Work work) throws IOException {
+        synchronized (disk) {
+            if (gone) {
+                throw new IOException(SimDisk.FAILURE + ": the power is gone");
+            }
+            work.run();
+        }
+    }
+
     void injectFailure(Consumer<SimDisk> fault) {
         failed = true;
         change(fault);
