@@ -32,9 +32,9 @@ import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.Completions;
 import io.zab.runtime.apply.ReadRunner;
 import io.zab.runtime.apply.SnapshotPolicy;
-import io.zab.runtime.apply.SnapshotWriter;
 import io.zab.runtime.apply.StallChecks;
 import io.zab.runtime.apply.StateMachineRunner;
+import io.zab.runtime.apply.ViewDriver;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckContext;
 import io.zab.runtime.compare.CheckRequests;
@@ -43,6 +43,7 @@ import io.zab.runtime.compare.StateRepair;
 import io.zab.runtime.compare.StateTransfer;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.log.LogThread;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.LayoutFiles;
 import io.zab.runtime.mount.MountEvents;
@@ -56,6 +57,7 @@ import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -259,36 +261,38 @@ public final class NodeStarter {
             machines.useDatabase(onDisk);
         }
         StateMachineRunner runner = new StateMachineRunner(machines, store, users, log, firstWrites::applied);
-        SnapshotWriter snapshots = new SnapshotWriter(runner, store, users, mailbox, space, log, snapshotPolicy(space));
         Applier applier = new Applier(config.self(), boot, recovered.snapshot());
+        NodeStore files = new NodeStore(store, users, space);
+        NodeScope scope = new NodeScope(mailbox, board, stop, log);
+        ViewDriver snapshots = new ViewDriver(applier, runner, files, snapshotPolicy(space), scope);
         driver.unnamed().followMembership(applier::isVoter);
         OnlineBackups backups = new OnlineBackups(applier, runner, callbacks, stop, log, config.diskReserveBytes());
-        ApplyThread applyThread = new ApplyThread(
-                applier,
-                runner,
-                new Completions(boot, inflight, callbacks, board),
-                new ReadRunner(reads, callbacks, mailbox, board),
-                snapshots,
-                board,
-                rounds,
-                stop,
-                driver);
 
         CheckContext context = new CheckContext(
                 config.self(),
                 machines,
                 snapshots,
                 (Disk) config.disk(),
-                users,
+                files,
                 mailbox,
                 permits,
                 payloadLimit::forProposals,
                 board,
                 stop,
                 log);
-        ReplicaChecks replicas = replicaChecks(context, applier, space);
+        ReplicaChecks replicas = replicaChecks(context, applier);
         CheckRequests checks = new CheckRequests(context, replicas, callbacks);
-        applyThread.attach(replicas);
+        ApplyThread applyThread = new ApplyThread(
+                applier,
+                runner,
+                new Completions(boot, inflight, callbacks, board),
+                new ReadRunner(reads, callbacks, machines.database(), scope),
+                snapshots,
+                board,
+                rounds,
+                stop,
+                driver,
+                replicas);
         MountGate mounts = new MountGate(
                 config.timeouts().followerTimeout(),
                 config.mounts(),
@@ -334,7 +338,7 @@ public final class NodeStarter {
         Runnable closeOthers = () -> {
             upgrades.close();
             permits.close();
-            snapshots.close();
+            snapshots.jobs.close();
             backups.close();
             applyThread.close();
             logThread.close();
@@ -355,7 +359,7 @@ public final class NodeStarter {
                 applyThread,
                 own,
                 callbacks,
-                snapshots,
+                snapshots.jobs,
                 backups,
                 machines.views(),
                 checks,
@@ -426,10 +430,10 @@ public final class NodeStarter {
                         board::isReplaying);
     }
 
-    private ReplicaChecks replicaChecks(CheckContext context, Applier applier, DiskSpace space) {
+    private ReplicaChecks replicaChecks(CheckContext context, Applier applier) {
         return new ReplicaChecks(
                 context,
-                new StateRepair(context, transfer, applier, store, space),
+                new StateRepair(context, transfer, applier),
                 () -> {
                     PeerEntry own = applier.own();
                     return own != null && own.boot().equals(boot);

@@ -1,7 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.runtime.apply.ApplyThread;
-import io.zab.runtime.apply.SnapshotWriter;
+import io.zab.runtime.apply.ViewJobs;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckRequests;
 import io.zab.runtime.log.LogThread;
@@ -39,7 +39,7 @@ final class NodeThreads {
     private final @Nullable Thread callback;
     private final @Nullable CallbackThread callbackThread;
     private final Callbacks callbacks;
-    private final SnapshotWriter snapshots;
+    private final ViewJobs snapshots;
     private final OnlineBackups backups;
     private final OpenViews views;
     private final CheckRequests checks;
@@ -51,7 +51,7 @@ final class NodeThreads {
             ApplyThread apply,
             @Nullable CallbackThread callbackThread,
             Callbacks callbacks,
-            SnapshotWriter snapshots,
+            ViewJobs snapshots,
             OnlineBackups backups,
             OpenViews views,
             CheckRequests checks,
@@ -140,10 +140,7 @@ final class NodeThreads {
         }
         await(log, end, end, left);
         await(apply, interruptAt, end, left);
-        Thread snapshot = snapshots.thread();
-        if (snapshot != null) {
-            await(snapshot, interruptAt, end, left);
-        }
+        snapshots.threads().forEach(snapshot -> await(snapshot, interruptAt, end, left));
         backups.threads().forEach(backup -> await(backup, interruptAt, end, left));
         views.threads().forEach(release -> await(release, interruptAt, end, left));
         checks.threads().forEach(check -> await(check, interruptAt, end, left));

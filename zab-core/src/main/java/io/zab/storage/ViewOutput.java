@@ -16,6 +16,13 @@ public final class ViewOutput extends OutputStream {
     /** Throws to abandon the file. */
     public interface Check {
         void run() throws IOException;
+
+        default Check and(Check next) {
+            return () -> {
+                run();
+                next.run();
+            };
+        }
     }
 
     private final OutputStream file;

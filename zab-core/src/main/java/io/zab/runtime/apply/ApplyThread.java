@@ -11,6 +11,7 @@ import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.protocol.control.Announcement;
 import io.zab.protocol.control.CheckRecord;
+import io.zab.protocol.ondisk.ApplyControl;
 import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.status.StatusBoard;
@@ -21,6 +22,7 @@ import io.zab.runtime.support.RuntimeMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +36,8 @@ public final class ApplyThread implements Runnable {
     /** The longest interval between progress reports while there is a backlog. */
     private static final long REPORT_NANOS = 1_000_000;
 
-    /** How long to wait for a newer snapshot if the one to restore cannot be opened. */
-    private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
-
     /** The recipes' transactions wake waiting callers. They are short, and run no code of the application. */
     private static final int RECIPES_MOUNT = 256;
-
-    /** How often an idle thread tries to start an urgent snapshot that had to wait. */
-    private static final long SNAPSHOT_RETRY_NANOS = 50_000_000;
 
     private static final byte[] NO_RESULT = {};
 
@@ -88,7 +84,8 @@ public final class ApplyThread implements Runnable {
     private final StateMachineRunner runner;
     private final Completions completions;
     private final ReadRunner reads;
-    private final SnapshotWriter snapshots;
+    private final ViewDriver views;
+    private final ApplyControl control;
     private final StatusBoard board;
     private final Mailbox<List<ApplyWork>> work = new Mailbox<>();
     private final RoundRunner protocol;
@@ -98,44 +95,38 @@ public final class ApplyThread implements Runnable {
     private final Wakeups wakeups = new Wakeups();
     private final Applier.Sink sink;
     private final MountedDatabase database;
+    private final Checks checks;
     private volatile boolean closed;
-    private Checks checks = new Checks() {};
     private volatile ObjIntConsumer<Transaction> observer = (transaction, mount) -> {};
 
     private long reportedNanos;
     private boolean unreported;
-    /** Set if a snapshot could not be opened: either a newer one replaced it and will follow, or the store failed. */
     private @Nullable SnapshotUnopened openFailure;
-
-    private long openFailureDeadlineNanos;
 
     public ApplyThread(
             Applier applier,
             StateMachineRunner runner,
             Completions completions,
             ReadRunner reads,
-            SnapshotWriter snapshots,
+            ViewDriver views,
             StatusBoard board,
             RoundRunner protocol,
             FatalErrorHandler fatalErrors,
-            Announcements announcements) {
+            Announcements announcements,
+            Checks checks) {
+        this.checks = checks;
         this.announcements = announcements;
         this.applier = applier;
         this.runner = runner;
         this.completions = completions;
         this.reads = reads;
-        this.snapshots = snapshots;
+        this.views = views;
+        this.control = views.control;
         this.board = board;
         this.protocol = protocol;
         this.fatalErrors = fatalErrors;
         this.sink = new OwnSink();
         this.database = runner.database();
-        reads.beforeEach(database::commit);
-    }
-
-    /** Call this before the thread starts. */
-    public void attach(Checks replicaChecks) {
-        checks = replicaChecks;
     }
 
     /** See {@link io.zab.protocol.DriverControl#observeTransactions}. Any thread. */
@@ -159,7 +150,7 @@ public final class ApplyThread implements Runnable {
 
     /** See {@link io.zab.protocol.DriverSettings#snapshotForEmptyPeer}. Protocol thread. */
     public Zxid snapshotForEmptyPeer() {
-        Zxid position = snapshots.requestForEmptyPeer();
+        Zxid position = control.requestForEmptyPeer(views.jobs.isBusy(mount -> true), System.nanoTime());
         wake();
         return position;
     }
@@ -181,23 +172,18 @@ public final class ApplyThread implements Runnable {
         try {
             checks.onStart();
             while (!work.ended()) {
-                SnapshotUnopened overdue = expiredOpenFailure();
-                for (List<ApplyWork> round : next()) {
+                long began = System.nanoTime();
+                for (List<ApplyWork> round : next(began)) {
                     for (ApplyWork next : round) {
                         execute(next);
                     }
                 }
                 report();
                 database.commit();
-                if (openFailure == null && database.isExportWanted()) {
-                    progress.onBusy();
-                    snapshots.tryExport(applier);
-                } else if (openFailure == null && snapshots.isUrgent(applier)) {
-                    progress.onBusy();
-                    snapshots.tryTake(applier);
-                }
-                if (overdue != null && overdue == openFailure && !work.ended()) {
-                    throw overdue;
+                progress.onBusy();
+                control.afterRound(System.nanoTime());
+                if (control.isRestoreOverdue(began) && !work.ended()) {
+                    throw Objects.requireNonNull(openFailure);
                 }
             }
             healthy = true;
@@ -220,17 +206,10 @@ public final class ApplyThread implements Runnable {
         }
     }
 
-    private List<List<ApplyWork>> next() {
+    private List<List<ApplyWork>> next(long now) {
         progress.onIdle();
-        if (openFailure != null) {
-            return work.take(openFailureDeadlineNanos);
-        }
-        return snapshots.isUrgent(applier) ? work.take(System.nanoTime() + SNAPSHOT_RETRY_NANOS) : work.take();
-    }
-
-    /** Returns the open failure once its wait has expired. Reads do not extend the wait, but queued work runs first. */
-    private @Nullable SnapshotUnopened expiredOpenFailure() {
-        return openFailure != null && System.nanoTime() - openFailureDeadlineNanos >= 0 ? openFailure : null;
+        long nanos = control.idleNanos(now);
+        return nanos == Long.MAX_VALUE ? work.take() : work.take(now + nanos);
     }
 
     private static Throwable cause(Throwable e) {
@@ -252,16 +231,15 @@ public final class ApplyThread implements Runnable {
         }
     }
 
-    /** Runs the reads that are due, unless a restore is outstanding or the state machines are at different positions. */
     private void runReads() {
-        if (!closed && openFailure == null && !database.isAhead()) {
+        if (!closed && control.mayRead()) {
             reads.runThrough(applier.applied());
         }
     }
 
     private void apply(Batch batch) {
-        if (openFailure != null) {
-            throw openFailure;
+        if (!control.mayApply()) {
+            throw Objects.requireNonNull(openFailure);
         }
         // Deliver finished reads first, because the batch may be slow or hang.
         reads.flush();
@@ -276,7 +254,7 @@ public final class ApplyThread implements Runnable {
             report();
         }
         if (!checks.afterBatch(applier.applied())) {
-            snapshots.onApplied(batch, progress.meanNanos(), applier);
+            views.onApplied(batch, progress.meanNanos());
         }
     }
 
@@ -289,22 +267,19 @@ public final class ApplyThread implements Runnable {
         StateMachineRunner.Restored restored;
         try {
             restored = runner.restore(header.zxid(), board::publishProgress);
-            openFailure = null;
         } catch (SnapshotUnopened e) {
-            // While this restore was queued, a newer leader's snapshot may have replaced the file, so wait for that
-            // one. A restore that fails midway is fatal instead, because reads would see a partial state.
+            // A restore that fails midway is fatal instead, because reads would see a partial state.
             openFailure = e;
             RuntimeMark.SNAPSHOT_UNOPENED.hit();
-            openFailureDeadlineNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
+            control.onUnopened(System.nanoTime());
             return;
         }
         progress.onBusy();
         database.endRestore(header.place());
-        applier.restored(header);
+        views.onRestored(header, restored);
         announcements.onRestore(header);
         checks.onRestore();
         board.publishApplied(header.zxid());
-        snapshots.onRestored(header.zxid(), restored);
         PeerEntry own = applier.own();
         completions.releaseApplied(own);
         protocol.deliver(peer -> peer.restored(header.zxid(), own));

@@ -3,19 +3,13 @@ package io.zab.runtime.apply;
 import io.zab.Snapshot;
 import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
-import io.zab.protocol.Applier;
-import io.zab.runtime.log.DiskSpace;
-import io.zab.runtime.log.StoreUsers;
-import io.zab.runtime.mount.OpenViews;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Exports;
-import io.zab.storage.Store;
 import io.zab.storage.ViewOutput;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Writes the full copy that a peer needs if this node's base is a checkpoint. It takes the place of snapshots meanwhile, so no
@@ -29,10 +23,7 @@ final class ExportWriter {
     private static final long LACK_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final StateMachineRunner runner;
-    private final SnapshotWriter snapshots;
-    private final Store store;
-    private final StoreUsers users;
-    private final DiskSpace space;
+    private final NodeStore files;
     private final NodeLog log;
 
     /** Each chunk counts as a step, so only an export that writes nothing is stalled. */
@@ -43,55 +34,32 @@ final class ExportWriter {
 
     private volatile long lackedNanos;
 
-    ExportWriter(
-            StateMachineRunner runner,
-            SnapshotWriter snapshots,
-            Store store,
-            StoreUsers users,
-            DiskSpace space,
-            NodeLog log) {
+    ExportWriter(StateMachineRunner runner, NodeStore files, NodeLog log) {
         this.runner = runner;
-        this.snapshots = snapshots;
-        this.store = store;
-        this.users = users;
-        this.space = space;
+        this.files = files;
         this.log = log;
     }
 
-    /** Apply thread, while no snapshot is being written. */
-    void start(Applier applier) {
-        SnapshotHeader header = Objects.requireNonNull(applier.snapshotHeader());
-        OpenViews.Group views = runner.views().newGroup();
-        Snapshot view = runner.snapshot(header.zxid(), views);
+    /** Takes the views, and returns the task that writes them. Apply thread. */
+    Runnable capture(SnapshotHeader header, ViewJobs.Job job) {
+        Snapshot view = runner.snapshot(header.zxid(), job.views);
         int format = runner.snapshotFormat();
-        Exports exports = store.exports();
-        exports.begin(header.zxid());
-        AtomicBoolean started = new AtomicBoolean();
-        snapshots.runInstead(
-                views,
-                () -> {
-                    started.set(true);
-                    write(header, format, view, views);
-                },
-                () -> {
-                    if (!started.get()) {
-                        exports.fail(new IOException("no thread could be started"));
-                    }
-                });
+        files.store().exports().begin(header.zxid());
+        return () -> write(header, format, view, job);
     }
 
-    private void write(SnapshotHeader header, int format, Snapshot view, OpenViews.Group views) {
-        if (!users.enter()) {
+    private void write(SnapshotHeader header, int format, Snapshot view, ViewJobs.Job job) {
+        if (!files.users().enter()) {
             return;
         }
-        Exports exports = store.exports();
+        Exports exports = files.store().exports();
         long began = System.nanoTime();
         log.info("writing a full copy of the state at " + header.zxid()
                 + " for a peer that the log cannot bring up to date");
         try {
             Progress progress = new Progress(header.zxid());
             ViewOutput.Check cancel = () -> {
-                views.requireNotCancelled();
+                job.run();
                 exports.requireCurrent();
                 chunks.onBusy();
             };
@@ -104,7 +72,7 @@ final class ExportWriter {
             log.info("wrote the full copy at " + header.zxid() + ": " + (bytes >> 20) + " MiB in "
                     + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms");
         } catch (Throwable t) {
-            if (exports.fail(t) && !views.isCancelled()) {
+            if (exports.fail(t) && !job.isCancelled()) {
                 log.warn(
                         "the full copy at " + header.zxid()
                                 + " could not be written, so the peer cannot catch up yet. The copy"
@@ -113,7 +81,7 @@ final class ExportWriter {
             }
         } finally {
             chunks.onIdle();
-            users.leave();
+            files.users().leave();
         }
     }
 
@@ -121,7 +89,7 @@ final class ExportWriter {
     private final class Progress implements ViewOutput.Check {
         private final Zxid position;
         private final long floorBytes =
-                Math.min(2 * space.resumeBytes(), space.latest().usableBytes() / 2);
+                Math.min(2 * files.space().resumeBytes(), files.space().latest().usableBytes() / 2);
         private long bytes;
         private long reportedNanos = System.nanoTime();
 
@@ -129,7 +97,7 @@ final class ExportWriter {
         Progress(Zxid position) throws IOException {
             this.position = position;
             if (lackingBytes > 0 && reportedNanos - lackedNanos < LACK_NANOS) {
-                space.require(floorBytes + lackingBytes);
+                files.space().require(floorBytes + lackingBytes);
             }
         }
 
@@ -138,7 +106,7 @@ final class ExportWriter {
             bytes += MIB;
             long now = System.nanoTime();
             try {
-                space.require(floorBytes);
+                files.space().require(floorBytes);
             } catch (IOException full) {
                 lackingBytes = bytes + bytes / 8;
                 lackedNanos = now;

@@ -4,13 +4,12 @@ import io.zab.NotAppliedException;
 import io.zab.Zxid;
 import io.zab.protocol.PendingReads;
 import io.zab.protocol.control.Standing;
+import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.status.NodeScope;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,24 +23,19 @@ public final class ReadRunner {
     /** The linearizable reads that are due, but wait for the comparison after the start (rule C6). */
     private final List<ApplyWork.Read> held = new ArrayList<>();
 
-    private final StatusBoard board;
+    private final NodeScope scope;
     private final OpenReads open;
     private final Callbacks callbacks;
-    private final Mailbox<Input> protocol;
+    private final MountedDatabase database;
     private List<PendingRead<?>> decided = new ArrayList<>();
     private List<PendingRead<?>> done = new ArrayList<>();
     private long doneNanos;
-    private Runnable beforeEach = () -> {};
 
-    public ReadRunner(OpenReads open, Callbacks callbacks, Mailbox<Input> protocol, StatusBoard board) {
-        this.board = board;
+    public ReadRunner(OpenReads open, Callbacks callbacks, MountedDatabase database, NodeScope scope) {
+        this.scope = scope;
         this.open = open;
         this.callbacks = callbacks;
-        this.protocol = protocol;
-    }
-
-    void beforeEach(Runnable task) {
-        beforeEach = task;
+        this.database = database;
     }
 
     void add(ApplyWork.Read read) {
@@ -63,12 +57,12 @@ public final class ReadRunner {
 
     private void run(ApplyWork.Read next) {
         PendingRead<?> read = next.read();
-        Standing standing = board.standing();
+        Standing standing = scope.board().standing();
         if (standing == Standing.UNCHECKED && !read.isLocal() && !read.isDecided()) {
             held.add(next);
             return;
         }
-        beforeEach.run();
+        database.commit();
         long now = System.nanoTime();
         if (!done.isEmpty() && now - doneNanos >= Completions.TOGETHER_NANOS) {
             flush();
@@ -87,8 +81,8 @@ public final class ReadRunner {
     }
 
     private boolean refuse(PendingRead<?> read, Standing standing) {
-        return read.fail(() -> new NotAppliedException(
-                RequestExceptions.NOT_READ + board.nodeLabel() + " " + standing.describe() + ". Use another node"));
+        return read.fail(() -> new NotAppliedException(RequestExceptions.NOT_READ
+                + scope.board().nodeLabel() + " " + standing.describe() + ". Use another node"));
     }
 
     /** Delivers the collected outcomes and reports them to the protocol. */
@@ -102,7 +96,7 @@ public final class ReadRunner {
             callbacks.deliver(decided);
             decided = new ArrayList<>();
         }
-        protocol.put(peer -> peer.barriersDone(ran));
+        scope.mailbox().put(peer -> peer.barriersDone(ran));
         done = new ArrayList<>();
     }
 }

@@ -4,14 +4,11 @@ import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountTable.Machine;
-import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.ViewOutput;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tries the snapshot of each of the application's state machines once, after its first command, so that a mistake shows long
@@ -30,24 +27,20 @@ final class TrialSnapshots {
 
     private final MountTable machines;
     private final NodeLog log;
-    private final BooleanSupplier closed;
     private final List<Machine> untried;
-    private final List<Integer> captured = new ArrayList<>();
 
-    TrialSnapshots(MountTable machines, NodeLog log, BooleanSupplier closed) {
+    TrialSnapshots(MountTable machines, NodeLog log) {
         this.machines = machines;
         this.log = log;
-        this.closed = closed;
         this.untried = new ArrayList<>(machines.applicationMachines());
     }
 
-    /** Takes the views that are due. Returns the task that writes them on another thread, or null if there is none. */
-    @Nullable
-    Runnable capture(OpenViews.Group views, ViewOutput.Check cancel) {
-        if (untried.isEmpty()) {
-            return null;
-        }
-        captured.clear();
+    boolean isDue() {
+        return !untried.isEmpty() && untried.stream().anyMatch(this::isDue);
+    }
+
+    /** Takes the views that are due, and returns the tasks that write them. */
+    List<Runnable> capture(ViewJobs.Job job) {
         List<Runnable> tasks = new ArrayList<>();
         for (Machine machine : List.copyOf(untried)) {
             if (isDue(machine)) {
@@ -55,20 +48,15 @@ final class TrialSnapshots {
                 String name = "a trial snapshot of "
                         + machines.describe(machine.mount().id());
                 try {
-                    Snapshot view = views.add(machine.snapshot().get());
-                    tasks.add(() -> write(name, view, views, cancel));
-                    captured.add(machine.mount().id());
+                    Snapshot view = job.views.add(machine.snapshot().get());
+                    tasks.add(() -> write(name, view, job));
+                    job.tried.add(machine.mount().id());
                 } catch (Throwable t) {
                     log.error(name + " failed. The node will stop when a real snapshot is due. Fix snapshot()", t);
                 }
             }
         }
-        return tasks.isEmpty() ? null : () -> tasks.forEach(Runnable::run);
-    }
-
-    /** Returns the mount ids of the last trial. */
-    List<Integer> captured() {
-        return captured;
+        return tasks;
     }
 
     private boolean isDue(Machine machine) {
@@ -85,13 +73,13 @@ final class TrialSnapshots {
         return usedBytes <= (inputBytes <= SMALL_INPUT_BYTES ? heapBytes / 4 * 3 : heapBytes / 3);
     }
 
-    private void write(String name, Snapshot view, OpenViews.Group views, ViewOutput.Check cancel) {
+    private void write(String name, Snapshot view, ViewJobs.Job job) {
         try {
-            if (ViewOutput.writeView(view, OutputStream.nullOutputStream(), cancel, () -> {}) == 0) {
+            if (ViewOutput.writeView(view, OutputStream.nullOutputStream(), job, () -> {}) == 0) {
                 log.error(name + " " + EMPTY, null);
             }
         } catch (Throwable t) {
-            if (!closed.getAsBoolean() && !views.isCancelled()) {
+            if (!job.isCancelled()) {
                 log.error(name + " could not be written. Without snapshots, the log fills the disk. Fix writeTo", t);
             }
         }

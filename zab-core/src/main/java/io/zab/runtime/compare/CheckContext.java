@@ -7,8 +7,8 @@ import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.admission.Permits;
-import io.zab.runtime.apply.SnapshotWriter;
-import io.zab.runtime.log.StoreUsers;
+import io.zab.runtime.apply.ViewDriver;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.status.StatusBoard;
@@ -28,9 +28,9 @@ import java.util.function.IntSupplier;
 public record CheckContext(
         PeerId self,
         MountTable machines,
-        SnapshotWriter snapshots,
+        ViewDriver views,
         Disk disk,
-        StoreUsers users,
+        NodeStore files,
         Mailbox<Input> mailbox,
         Permits permits,
         IntSupplier payloadBytesMax,

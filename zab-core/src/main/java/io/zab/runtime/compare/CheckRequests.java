@@ -77,8 +77,8 @@ public final class CheckRequests {
         long until = Nanos.until(deadline);
         return start("This node has no new snapshot: ", () -> {
             Zxid position = propose(new CheckRecord.TakeSnapshot(), until);
-            while (context.snapshots().durable().isBefore(position)) {
-                Throwable failure = context.snapshots().failureSince(began);
+            while (context.files().store().durableSnapshot().isBefore(position)) {
+                Throwable failure = context.views().snapshots.failureSince(began);
                 if (failure != null) {
                     throw new IOException(failure + ". Its log has the details", failure);
                 }
@@ -170,7 +170,7 @@ public final class CheckRequests {
                 busy.keySet().retainAll(required);
             } else if (System.nanoTime() - began
                             >= ReplicaControl.SILENCE_NANOS
-                                    + 2 * context.snapshots().durationNanos()
+                                    + 2 * context.views().control.durationNanos()
                     && isMajorityIdle(busy)) {
                 busy.keySet().removeIf(node -> !required.contains(node) && !node.equals(context.self()));
             }

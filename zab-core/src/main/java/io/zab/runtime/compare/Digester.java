@@ -6,10 +6,9 @@ import io.zab.Zxid;
 import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.apply.ViewJobs;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountedDatabase;
-import io.zab.runtime.mount.OpenViews;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the views of a node's state machines on the apply thread, for hashing on another. No failure stops the node. */
@@ -35,27 +33,25 @@ final class Digester {
     }
 
     /** Hashes the own digests of the empty states. They reveal most changes of a digest whose version was not raised. */
-    void hashEmptyStates() {
+    List<Runnable> captureEmptyStates(ViewJobs.Job job) {
         List<Runnable> tasks = new ArrayList<>();
-        OpenViews.Group views = context.machines().views().newGroup();
         for (MountTable.Machine machine : context.machines().machines(false)) {
-            Snapshot view = attempt(machine, () -> {
+            Snapshot view = attempt(machine, job, () -> {
                 MountedDatabase database = context.machines().database();
                 StateDigest copied = machine.mount().id() == database.mount() ? database.emptyDigest() : null;
                 StateDigest digest = copied != null ? copied : machine.state().replicaDigest();
-                return digest.version() == 0 ? null : views.add(digest.view(machine.snapshot()));
+                return digest.version() == 0 ? null : job.views.add(digest.view(machine.snapshot()));
             });
             if (view != null) {
                 withOwnDigest.add(machine.mount().id());
                 // The first restore must wait for this hash, because it cannot be computed later.
                 tasks.add(() -> attempt(
                         machine,
+                        job,
                         () -> emptyHashes.put(machine.mount().id(), StateHash.of(view, context::requireRunning))));
             }
         }
-        if (!tasks.isEmpty()) {
-            context.snapshots().runInstead(views, () -> tasks.forEach(Runnable::run), () -> {});
-        }
+        return tasks;
     }
 
     boolean hasOwnDigest(boolean onlyInUse) {
@@ -65,63 +61,49 @@ final class Digester {
 
     /** Returns whether a view is being written of a state machine that the comparison would hash. */
     boolean isBusy(boolean atStart) {
-        return context.snapshots().isWriting(mount -> !atStart || withOwnDigest.contains(mount));
+        return context.views().jobs.isBusy(mount -> !atStart || withOwnDigest.contains(mount));
     }
 
-    /** Returns a task for each state machine that is compared. A task that fails returns null. */
-    List<Supplier<@Nullable Digest>> capture(
-            Zxid position, Compare compare, IntFunction<Zxid> agreed, OpenViews.Group views) {
+    /** Returns a task for each state machine that is compared. It sends the digest, unless it fails. */
+    List<Runnable> capture(Zxid position, Compare compare, IntFunction<Zxid> agreed, ViewJobs.Job job) {
         context.machines().database().commit();
-        List<Supplier<@Nullable Digest>> tasks = new ArrayList<>();
+        List<Runnable> tasks = new ArrayList<>();
         for (MountTable.Machine machine : context.machines().machines(true)) {
             StateDigest digest = attempt(
-                    machine, () -> Objects.requireNonNull(machine.state().replicaDigest()));
+                    machine, job, () -> Objects.requireNonNull(machine.state().replicaDigest()));
             if (digest == StateDigest.none() || (compare.atStart() && digest == StateDigest.ofSnapshot())) {
                 continue;
             }
-            Snapshot view = digest == null ? null : attempt(machine, () -> views.add(digest.view(machine.snapshot())));
+            Snapshot view =
+                    digest == null ? null : attempt(machine, job, () -> job.views.add(digest.view(machine.snapshot())));
             if (digest == null || view == null) {
-                tasks.add(() -> null);
+                tasks.add(() -> {});
                 continue;
             }
             Snapshot second = compare.confirming() && digest.version() > 0
-                    ? attempt(machine, () -> views.add(machine.snapshot().get()))
+                    ? attempt(
+                            machine, job, () -> job.views.add(machine.snapshot().get()))
                     : out -> {};
             MountVersion mount = machine.mount();
             long code = emptyHashes.getOrDefault(mount.id(), 0L) + mount.version();
             Zxid agreedAt = agreed.apply(mount.id());
             tasks.add(() -> {
-                Long hash = attempt(machine, () -> hash(view, views));
-                Long secondHash = second == null ? null : attempt(machine, () -> hash(second, views));
-                return hash == null || secondHash == null
-                        ? null
-                        : new Digest(
-                                position, mount.id(), mount.name(), digest.version(), code, hash, secondHash, agreedAt);
+                Long hash = attempt(machine, job, () -> StateHash.of(view, job));
+                Long secondHash = second == null ? null : attempt(machine, job, () -> StateHash.of(second, job));
+                if (hash != null && secondHash != null) {
+                    context.send(new Digest(
+                            position, mount.id(), mount.name(), digest.version(), code, hash, secondHash, agreedAt));
+                }
             });
         }
         return tasks;
     }
 
-    /** Returns null if a restore has cancelled the view. */
-    private @Nullable Long hash(Snapshot view, OpenViews.Group views) throws IOException {
-        try {
-            return StateHash.of(view, () -> {
-                context.requireRunning();
-                views.requireNotCancelled();
-            });
-        } catch (IOException | RuntimeException e) {
-            if (views.isCancelled()) {
-                return null;
-            }
-            throw e;
-        }
-    }
-
-    private <T> @Nullable T attempt(MountTable.Machine machine, Callable<@Nullable T> step) {
+    private <T> @Nullable T attempt(MountTable.Machine machine, ViewJobs.Job job, Callable<@Nullable T> step) {
         try {
             return step.call();
         } catch (Throwable t) {
-            if (context.stop().get() == null) {
+            if (context.stop().get() == null && !job.isCancelled()) {
                 context.log()
                         .warn(
                                 "the digest of "

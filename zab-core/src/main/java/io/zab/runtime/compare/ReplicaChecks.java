@@ -7,7 +7,6 @@ import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.protocol.control.CheckRecord.Compare;
-import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Prepared;
 import io.zab.protocol.control.CheckRecord.Repair;
 import io.zab.protocol.control.CheckRecord.Repaired;
@@ -15,18 +14,17 @@ import io.zab.protocol.control.CheckRecord.Reported;
 import io.zab.protocol.control.ReplicaControl;
 import io.zab.protocol.control.ReplicaEffects;
 import io.zab.protocol.control.Standing;
+import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.runtime.apply.ApplyThread;
-import io.zab.runtime.mount.OpenViews;
+import io.zab.runtime.apply.ViewJobs;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives {@link ReplicaControl} on the apply thread, and performs its effects: hashing, files and the copying of a state. */
@@ -91,7 +89,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     @Override
     public void onStart() {
-        digester.hashEmptyStates();
+        context.views().jobs.start(Kind.DIGEST, digester::captureEmptyStates, () -> {});
         if (!digester.hasOwnDigest(false)) {
             control.skipStartCheck();
         }
@@ -107,7 +105,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     @Override
     public void onRecord(PeerId peer, CheckRecord record) {
         if (record instanceof CheckRecord.TakeSnapshot) {
-            context.snapshots().request();
+            context.views().control.request();
         } else {
             inBatch.add(new Received(peer, record));
         }
@@ -163,7 +161,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     @Override
     public void prepare(Zxid position, boolean atStart) {
-        context.snapshots().postpone(2 * ReplicaControl.SILENCE_NANOS);
+        context.views().control.postpone(2 * ReplicaControl.SILENCE_NANOS, System.nanoTime());
         context.send(new Prepared(position, digester.isBusy(atStart)));
     }
 
@@ -173,25 +171,20 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     private void hash(Zxid position, Compare compare, Standing standing) {
-        context.snapshots().postpone(0);
+        long began = System.nanoTime();
+        context.views().control.postpone(0, began);
         if (digester.isBusy(compare.atStart())) {
             context.send(new Reported(position, -1, control.standing()));
             return;
         }
-        long began = System.nanoTime();
-        OpenViews.Group views = context.machines().views().newGroup();
-        List<Supplier<@Nullable Digest>> tasks = digester.capture(position, compare, control::votersAgreedAt, views);
-        Reported end = new Reported(position, tasks.size(), standing);
-        context.snapshots()
-                .runInstead(
-                        views,
-                        () -> {
-                            for (Supplier<@Nullable Digest> task : tasks) {
-                                Optional.ofNullable(task.get()).ifPresent(context::send);
-                            }
-                            control.hashed(System.nanoTime() - began);
-                        },
-                        () -> context.send(end));
+        List<Runnable> tasks = new ArrayList<>();
+        Function<ViewJobs.Job, List<Runnable>> capture = job -> {
+            tasks.addAll(digester.capture(position, compare, control::votersAgreedAt, job));
+            return List.of(() -> tasks.forEach(Runnable::run), () -> control.hashed(System.nanoTime() - began));
+        };
+        context.views()
+                .jobs
+                .start(Kind.DIGEST, capture, () -> context.send(new Reported(position, tasks.size(), standing)));
     }
 
     @Override
@@ -213,13 +206,13 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     private void writeAgreements(Map<Integer, Zxid> agreements) {
-        if (context.users().enter()) {
+        if (context.files().users().enter()) {
             try {
                 RepairFiles.writeAgreements(context.disk(), agreements);
             } catch (IOException e) {
                 context.log().warn("the position at which the replicas agreed could not be stored. Check the disk", e);
             } finally {
-                context.users().leave();
+                context.files().users().leave();
             }
         }
     }
@@ -294,7 +287,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     private void storeMarker(String reason) {
-        if (!context.users().enter()) {
+        if (!context.files().users().enter()) {
             return;
         }
         try {
@@ -306,7 +299,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         } catch (IOException e) {
             context.log().warn("the file " + RepairFiles.MARKER + " could not be updated. Check the disk", e);
         } finally {
-            context.users().leave();
+            context.files().users().leave();
         }
     }
 

@@ -1,12 +1,15 @@
 package io.zab.runtime.compare;
 
+import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Snapshot;
 import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.protocol.control.CheckRecord.Repair;
+import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.runtime.apply.SnapshotRestore;
+import io.zab.runtime.apply.ViewJobs;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountedDatabase;
@@ -21,10 +24,13 @@ import io.zab.storage.ViewOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Replaces this node's state with the one that another node has at the same log position. The copy becomes an ordinary
@@ -39,50 +45,47 @@ public final class StateRepair {
     private final Store store;
     private final DiskSpace space;
 
-    public StateRepair(CheckContext context, StateTransfer transfer, Applier applier, Store store, DiskSpace space) {
+    public StateRepair(CheckContext context, StateTransfer transfer, Applier applier) {
         this.context = context;
         this.transfer = transfer;
         this.applier = applier;
-        this.store = store;
-        this.space = space;
+        this.store = context.files().store();
+        this.space = context.files().space();
     }
 
     void send(Repair request, Zxid position) {
-        OpenViews.Group views = context.machines().views().newGroup();
         ViewOutput.Check deadline = deadlineOf(request);
-        ViewOutput.Check cancel = () -> {
-            deadline.run();
-            views.requireNotCancelled();
-        };
-        StateTransfer.Channel channel = transfer.new Channel(request.node(), position, cancel);
-        int format = context.machines().snapshotFormat();
         try {
-            if (format == SkippedState.SNAPSHOT_FORMAT) {
+            if (context.machines().snapshotFormat() == SkippedState.SNAPSHOT_FORMAT) {
                 throw new IOException("it is incomplete. Name a voter");
             }
             requireNoView();
-            Snapshot view = Objects.requireNonNull(context.machines().snapshot(views));
-            context.snapshots()
-                    .runInstead(
-                            views,
-                            () -> {
-                                try {
-                                    channel.write(format);
-                                    ViewOutput.writeView(view, channel, cancel, () -> {});
-                                    channel.finish();
-                                } catch (Throwable t) {
-                                    channel.abort(describe(t));
-                                }
-                            },
-                            () -> {});
+            context.views()
+                    .jobs
+                    .start(Kind.REPAIR, job -> capture(request.node(), position, deadline.and(job), job), () -> {});
         } catch (Throwable t) {
-            channel.abort(describe(t));
+            transfer.new Channel(request.node(), position, deadline).abort(describe(t));
         }
+    }
+
+    private List<Runnable> capture(PeerId receiver, Zxid position, ViewOutput.Check cancel, ViewJobs.Job job) {
+        StateTransfer.Channel channel = transfer.new Channel(receiver, position, cancel);
+        int format = context.machines().snapshotFormat();
+        Snapshot view = Objects.requireNonNull(context.machines().snapshot(job.views));
+        return List.of(() -> {
+            try {
+                channel.write(format);
+                ViewOutput.writeView(view, channel, cancel, () -> {});
+                channel.finish();
+            } catch (Throwable t) {
+                channel.abort(describe(t));
+            }
+        });
     }
 
     /** Returns an empty string once the copy is in use and durable, or else why the state is unchanged. */
     String receive(Repair request) {
-        if (!context.users().enter()) {
+        if (!context.files().users().enter()) {
             return "the node has stopped";
         }
         try {
@@ -110,7 +113,7 @@ public final class StateRepair {
             context.stop().stop(Reason.STORAGE_FAILED, "the snapshot of a repair could not be stored: " + e, e);
             return describe(e);
         } finally {
-            context.users().leave();
+            context.files().users().leave();
             context.board().publishProgress("");
         }
     }
@@ -162,12 +165,15 @@ public final class StateRepair {
 
     private String keep(SnapshotHeader header, int format, ViewOutput.Check cancel)
             throws ExecutionException, InterruptedException {
+        AtomicReference<Snapshot> view = new AtomicReference<>();
+        FutureTask<String> task = new FutureTask<>(() -> RepairFiles.keep(
+                context.disk(), header, format, Objects.requireNonNull(view.get()), cancel, this::requireSpace));
+        Function<ViewJobs.Job, List<Runnable>> capture = job -> {
+            view.set(context.machines().snapshot(job.views));
+            return List.of(task);
+        };
         try {
-            OpenViews.Group views = context.machines().views().newGroup();
-            Snapshot view = Objects.requireNonNull(context.machines().snapshot(views));
-            FutureTask<String> task = new FutureTask<>(
-                    () -> RepairFiles.keep(context.disk(), header, format, view, cancel, this::requireSpace));
-            context.snapshots().runInstead(views, task, () -> task.cancel(false));
+            context.views().jobs.start(Kind.REPAIR, capture, () -> {});
             return task.get();
         } catch (RuntimeException e) {
             throw new ExecutionException(e);
@@ -211,7 +217,7 @@ public final class StateRepair {
     }
 
     private void requireNoView() throws IOException {
-        if (context.snapshots().thread() != null) {
+        if (context.views().jobs.isBusy(mount -> true)) {
             throw new IOException("it is writing a snapshot. Retry");
         }
     }

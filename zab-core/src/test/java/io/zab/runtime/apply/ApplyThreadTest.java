@@ -25,13 +25,17 @@ import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -99,23 +103,24 @@ class ApplyThreadTest {
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
     private final StateMachineRunner runner = new StateMachineRunner(
             new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {});
+    private final Applier applier = new Applier(SELF, BOOT, null);
+    private final NodeScope scope = Scopes.of(protocol, board, log);
     private final ApplyThread apply = new ApplyThread(
-            new Applier(SELF, BOOT, null),
+            applier,
             runner,
             new Completions(BOOT, inflight, callbacks, board),
-            new ReadRunner(reads, callbacks, protocol, board),
-            new SnapshotWriter(
+            new ReadRunner(reads, callbacks, MountedDatabase.NONE, scope),
+            new ViewDriver(
+                    applier,
                     runner,
-                    store,
-                    users,
-                    protocol,
-                    new DiskSpace(store, 0, board, protocol, log),
-                    log,
-                    SnapshotPolicy.exactly(Long.MAX_VALUE, Long.MAX_VALUE)),
+                    new NodeStore(store, users, new DiskSpace(store, 0, board, protocol, log)),
+                    SnapshotPolicy.exactly(Long.MAX_VALUE, Long.MAX_VALUE),
+                    scope),
             board,
             new RoundRunner(protocol, new StopSignal(protocol, "test", log), log.watchdog()),
             (reason, what, cause) -> failures.add(reason),
-            new ApplyThread.Announcements() {});
+            new ApplyThread.Announcements() {},
+            new ApplyThread.Checks() {});
 
     /** The epoch record and this process's registration record. */
     private static List<Batch> registration() {

@@ -9,12 +9,15 @@ import io.zab.Transaction;
 import io.zab.message.BootId;
 import io.zab.message.StorageId;
 import io.zab.protocol.Applier;
+import io.zab.protocol.ondisk.ApplyControl;
 import io.zab.runtime.FakeStore;
 import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -46,8 +49,8 @@ class ExportWriterTest {
     private final FakeStore store = new FakeStore();
     private final List<String> warnings = new ArrayList<>();
     private DiskStore files;
-    private SnapshotWriter snapshots;
     private StallChecks monitor;
+    private ViewDriver snapshots;
     private Runnable beforeEachMib = () -> {};
     private int writtenMib;
     private long now;
@@ -82,14 +85,12 @@ class ExportWriterTest {
         NodeLog log = new NodeLog("test", SELF);
         StatusBoard board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
         MountTable machines = new MountTable(stateMachine, List.of(), active -> {});
-        snapshots = new SnapshotWriter(
+        snapshots = new ViewDriver(
+                new Applier(SELF, new BootId(new UUID(1, 1)), null),
                 new StateMachineRunner(machines, store, users, log, zxid -> {}),
-                store,
-                users,
-                protocol,
-                new DiskSpace(store, MIB, board, protocol, log),
-                log,
-                SnapshotPolicy.exactly(1, Long.MAX_VALUE));
+                new NodeStore(store, users, new DiskSpace(store, MIB, board, protocol, log)),
+                SnapshotPolicy.exactly(1, Long.MAX_VALUE),
+                Scopes.of(protocol, board, log));
         monitor = new StallChecks(
                 new ApplyProgress(),
                 snapshots.exportProgress(),
@@ -105,12 +106,11 @@ class ExportWriterTest {
     }
 
     private void startExport() {
-        snapshots.tryExport(new Applier(SELF, new BootId(new UUID(1, 1)), SnapshotWriterTest.sealed()));
+        snapshots.start(ApplyControl.Kind.EXPORT, SnapshotWriterTest.sealed());
     }
 
     private void awaitExport() throws InterruptedException {
-        Thread writing = snapshots.thread();
-        if (writing != null) {
+        for (Thread writing : snapshots.jobs.threads()) {
             writing.join();
         }
     }

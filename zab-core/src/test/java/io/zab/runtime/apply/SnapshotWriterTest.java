@@ -23,8 +23,10 @@ import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.log.StoreUsers;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -35,13 +37,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,18 +91,16 @@ class SnapshotWriterTest {
     private final Applier applier = new Applier(SELF, new BootId(new UUID(1, 1)), sealed());
     private final NodeLog log = new NodeLog("test", SELF);
     private final StatusBoard board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
-    private final SnapshotWriter snapshots = writer(1);
+    private final ViewDriver snapshots = writer(1);
 
-    private SnapshotWriter writer(long everyTransactions) {
-        return new SnapshotWriter(
+    private ViewDriver writer(long everyTransactions) {
+        return new ViewDriver(
+                applier,
                 new StateMachineRunner(
                         new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {}),
-                store,
-                users,
-                protocol,
-                new DiskSpace(store, 100 << 20, board, protocol, log),
-                log,
-                SnapshotPolicy.exactly(everyTransactions, Long.MAX_VALUE));
+                new NodeStore(store, users, new DiskSpace(store, 100 << 20, board, protocol, log)),
+                SnapshotPolicy.exactly(everyTransactions, Long.MAX_VALUE),
+                Scopes.of(protocol, board, log));
     }
 
     static SnapshotHeader sealed() {
@@ -125,26 +122,10 @@ class SnapshotWriterTest {
 
     /** Applies a batch and waits for the resulting snapshot. */
     private void write() throws InterruptedException {
-        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0, applier);
-        Thread writing = snapshots.thread();
-        if (writing != null) {
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0);
+        for (Thread writing : snapshots.jobs.threads()) {
             writing.join();
         }
-    }
-
-    @Test
-    @Timeout(10)
-    @Tag("integration")
-    void repeatedPostponementDoesNotStopSnapshots() throws Exception {
-        int attempts = 0;
-        while (store.calls.isEmpty() && !Thread.currentThread().isInterrupted()) {
-            snapshots.postpone(2_500_000_000L);
-            write();
-            attempts++;
-            LockSupport.parkNanos(10_000_000);
-        }
-        assertThat(attempts).isGreaterThan(1);
-        assertThat(store.calls).containsExactly("write 1:1");
     }
 
     @Test
@@ -160,12 +141,12 @@ class SnapshotWriterTest {
     void onlyOneSnapshotIsWrittenAtATime() throws Exception {
         Semaphore goOn = new Semaphore(0);
         meanwhile = goOn::acquireUninterruptibly;
-        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0, applier);
-        Thread writing = Objects.requireNonNull(snapshots.thread());
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0);
+        Thread writing = snapshots.jobs.threads().get(0);
 
-        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0, applier);
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), 0);
 
-        assertThat(snapshots.thread()).isSameAs(writing);
+        assertThat(snapshots.jobs.threads()).containsExactly(writing);
         goOn.release();
         writing.join();
     }
@@ -173,7 +154,7 @@ class SnapshotWriterTest {
     @Test
     @Takes(RuntimeMark.SNAPSHOT_GIVEN_UP)
     void discardsSnapshotInProgressOnClose() throws Exception {
-        meanwhile = snapshots::close;
+        meanwhile = snapshots.jobs::close;
 
         write();
 
@@ -183,14 +164,13 @@ class SnapshotWriterTest {
     /** Otherwise an idle cluster's list of epochs would grow for years and become slow to compare. */
     @Test
     void hundredLeaderChangesTriggerSnapshot() throws Exception {
-        SnapshotWriter seldom = writer(100_000);
+        ViewDriver seldom = writer(100_000);
         for (int i = 0; i < 100; i++) {
             assertThat(store.calls).as("after %s changes", i).isEmpty();
-            seldom.onApplied(batch(RecordKind.EPOCH), 0, applier);
+            seldom.onApplied(batch(RecordKind.EPOCH), 0);
         }
 
-        Thread writing = seldom.thread();
-        if (writing != null) {
+        for (Thread writing : seldom.jobs.threads()) {
             writing.join();
         }
         assertThat(store.calls).containsExactly("write 1:1");

@@ -8,6 +8,8 @@ import io.zab.message.BootId;
 import io.zab.message.PeerEntry;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
+import io.zab.protocol.ondisk.ApplyControl;
+import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.storage.Store;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.model.ModelPeer;
@@ -19,16 +21,16 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Simulates the apply thread and the snapshot thread of a process. */
-final class SimApplyThread implements Applier.Sink {
+/** Simulates the apply thread and the snapshot thread of a process, under the real {@link ApplyControl}. */
+final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
     private final SimProcess process;
     private final Environment environment;
     private final ModelPeer model;
     private final Store store;
     private final Applier applier;
+    private final ApplyControl control;
     private final Deque<Object> waiting = new ArrayDeque<>();
     private final SimReads reads;
     private final Application application;
@@ -40,7 +42,9 @@ final class SimApplyThread implements Applier.Sink {
     private long queuedBytes;
     private int sinceSnapshot;
     private int snapshots;
-    private boolean snapshotting;
+    private @Nullable Kind writing;
+    private Zxid taken = Zxid.NONE;
+    private boolean timerSet;
     private int failIn;
     private byte[] answer = {};
     private @Nullable IOException unopened;
@@ -55,7 +59,7 @@ final class SimApplyThread implements Applier.Sink {
             throws IOException {
         this.mounts = mounts;
         this.exports =
-                mounts == null ? null : new SimExports(process, environment, store.exports(), mounts, this::exportSoon);
+                mounts == null ? null : new SimExports(process, environment, store.exports(), mounts, this::wake);
         this.process = process;
         this.environment = environment;
         this.model = process.model();
@@ -64,6 +68,7 @@ final class SimApplyThread implements Applier.Sink {
         this.reads = new SimReads(process, application);
         SnapshotHeader snapshot = store.recovered().snapshot();
         this.applier = new Applier(id, boot, snapshot);
+        this.control = new ApplyControl(applier, this, process.clock());
     }
 
     Application application() {
@@ -71,7 +76,7 @@ final class SimApplyThread implements Applier.Sink {
     }
 
     boolean busy() {
-        return applying || snapshotting;
+        return applying || writing != null;
     }
 
     void offer(Batch batch) {
@@ -96,12 +101,31 @@ final class SimApplyThread implements Applier.Sink {
         failIn = transaction;
     }
 
+    Zxid snapshotForEmptyPeer() {
+        wake();
+        return control.requestForEmptyPeer(writing != null, process.clock());
+    }
+
     private void plan() {
-        boolean waitsForView = mounts != null && snapshotting && waiting.peek() instanceof SnapshotHeader;
-        if (!applying && !waiting.isEmpty() && !waitsForView) {
+        if (!waiting.isEmpty()) {
+            wake();
+        } else if (!timerSet && control.idleNanos(process.clock()) != Long.MAX_VALUE) {
+            timerSet = environment.wakeAfter(process, Math.max(0, control.idleNanos(process.clock())), () -> {
+                timerSet = false;
+                wake();
+            });
+        }
+    }
+
+    private void wake() {
+        if (!applying && !waitsForView()) {
             applying = true;
             environment.schedule(process, Environment.Work.APPLY, () -> onDatabase(this::applyWaiting));
         }
+    }
+
+    private boolean waitsForView() {
+        return mounts != null && writing != null && waiting.peek() instanceof SnapshotHeader;
     }
 
     /** Runs work that may commit the database. */
@@ -125,13 +149,13 @@ final class SimApplyThread implements Applier.Sink {
 
     private void applyWaiting() {
         applying = false;
-        if (mounts != null && snapshotting && waiting.peek() instanceof SnapshotHeader) {
-            return; // An export has begun meanwhile.
+        if (waitsForView()) {
+            return;
         }
-        Object first = waiting.remove();
+        Object first = waiting.poll();
         if (first instanceof SnapshotHeader header) {
             restore(header);
-        } else {
+        } else if (first != null) {
             Zxid before = applier.applied();
             try {
                 take(first);
@@ -152,12 +176,15 @@ final class SimApplyThread implements Applier.Sink {
             if (!zxid.equals(before)) {
                 @Nullable PeerEntry own = applier.own();
                 process.input(quorumPeers -> quorumPeers.peer().applied(zxid, own));
-                unchecked(this::snapshotIfWorthWhile);
             }
         }
-        if (mounts != null && !process.dead()) {
+        if (process.dead()) {
+            return;
+        }
+        if (mounts != null) {
             unchecked(mounts::commit);
         }
+        control.afterRound(process.clock());
         reads.report();
         plan();
     }
@@ -167,12 +194,12 @@ final class SimApplyThread implements Applier.Sink {
             apply(batch);
         } else {
             reads.add((SimReads.IndexedRead) next);
+            runReads();
         }
-        runReads();
     }
 
     private void runReads() {
-        if (unopened == null && (mounts == null || !mounts.isAhead())) {
+        if (control.mayRead()) {
             reads.runThrough(applier.applied(), () -> {
                 if (mounts != null) {
                     unchecked(mounts::read);
@@ -182,7 +209,7 @@ final class SimApplyThread implements Applier.Sink {
     }
 
     private void apply(Batch batch) {
-        if (unopened != null) {
+        if (!control.mayApply()) {
             throw new ApplyFailure();
         }
         queuedBytes -= batch.lengthBytes();
@@ -192,6 +219,9 @@ final class SimApplyThread implements Applier.Sink {
         }
         environment.note(process.id(), "apply", batch, batch.last().value());
         environment.model().applied(model, batch, application.digest(batch.last()));
+        runReads();
+        int interval = environment.snapshotEvery();
+        control.afterBatch(sinceSnapshot >= interval, sinceSnapshot > interval / 4, process.clock());
     }
 
     @Override
@@ -230,12 +260,13 @@ final class SimApplyThread implements Applier.Sink {
                 // A snapshot from the next leader replaced this one while it was queued. That one is restored next.
                 environment.note(process.id(), "no longer there", header, 1);
                 unopened = e;
+                control.onUnopened(process.clock());
                 awaitLater(e);
             }
             return;
         }
         unopened = null;
-        applier.restored(header);
+        control.onRestored(header);
         sinceSnapshot = 0;
         Zxid zxid = header.zxid();
         @Nullable PeerEntry own = applier.own();
@@ -269,46 +300,54 @@ final class SimApplyThread implements Applier.Sink {
         environment.model().restored(model, header.zxid(), application.digest(header.zxid()));
     }
 
-    private void exportSoon() {
-        environment.schedule(process, Environment.Work.APPLY, () -> onDatabase(() -> unchecked(this::exportIfWanted)));
+    @Override
+    public boolean isAhead() {
+        return mounts != null && mounts.isAhead();
     }
 
-    private void exportIfWanted() throws IOException {
-        if (mounts == null
-                || exports == null
-                || !exports.isWanted()
-                || snapshotting
-                || mounts.isAhead()
-                || unopened != null
-                || waiting.peek() instanceof SnapshotHeader) {
-            return;
+    @Override
+    public boolean isExportWanted() {
+        return exports != null && exports.isWanted();
+    }
+
+    @Override
+    public boolean owesSnapshot() {
+        return mounts != null && mounts.owesCheckpoint();
+    }
+
+    @Override
+    public @Nullable Kind blockerOf(Kind wanted) {
+        return writing;
+    }
+
+    @Override
+    public void start(Kind kind, SnapshotHeader header) {
+        boolean misplaced =
+                kind == Kind.SNAPSHOT && (isExportWanted() || header.zxid().equals(taken));
+        if (writing != null || unopened != null || isAhead() || misplaced) {
+            throw Violation.of("D4", "%s begins a view (%s) at %s out of turn", model, kind, header.zxid());
         }
-        SimMounts.View view = mounts.fullCopy(application.snapshot());
-        snapshotting = true;
-        exports.start(Objects.requireNonNull(applier.snapshotHeader()), view, this::endView);
+        writing = kind;
+        if (kind == Kind.EXPORT && mounts != null && exports != null) {
+            unchecked(() -> exports.start(header, mounts.fullCopy(application.snapshot()), this::endView));
+        } else {
+            unchecked(() -> takeSnapshot(header));
+        }
     }
 
     private void endView() {
-        snapshotting = false;
+        writing = null;
         if (mounts != null) {
             mounts.endView();
             plan();
         }
     }
 
-    private void snapshotIfWorthWhile() throws IOException {
-        boolean due = sinceSnapshot >= environment.snapshotEvery() || (mounts != null && mounts.owesCheckpoint());
-        if (snapshotting || !due || (mounts != null && mounts.isAhead()) || (exports != null && exports.isWanted())) {
-            return;
-        }
-        SnapshotHeader header = applier.snapshotHeader();
-        if (header == null) {
-            return;
-        }
+    private void takeSnapshot(SnapshotHeader header) throws IOException {
         SimMounts.View view = mounts == null
                 ? new SimMounts.View(1, application.snapshot())
                 : mounts.snapshot(header.zxid(), application.snapshot());
-        snapshotting = true;
+        taken = header.zxid();
         sinceSnapshot = 0;
         environment.model().listeners().snapshotTaken(model, header);
         if (snapshots++ == 0) {
@@ -328,6 +367,7 @@ final class SimApplyThread implements Applier.Sink {
     private void endSnapshot(SnapshotHeader header, OutputStream out) {
         writing(header, () -> {
             out.close();
+            control.onWritten(0);
             endView();
             Zxid zxid = header.zxid();
             environment.note(process.id(), "wrote snapshot", zxid, zxid.value());
@@ -345,6 +385,7 @@ final class SimApplyThread implements Applier.Sink {
                     throw Violation.of(
                             "Storage", "%s failed to write a snapshot without an injected disk fault: %s", model, e);
                 }
+                control.onFailed(process.clock());
                 endView();
                 environment.note(
                         process.id(), "snapshot failed", e, header.zxid().value());

@@ -1,0 +1,135 @@
+package io.zab.runtime.apply;
+
+import io.zab.protocol.ondisk.ApplyControl.Kind;
+import io.zab.runtime.mount.OpenViews;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.runtime.support.Threads;
+import io.zab.storage.ViewOutput;
+import io.zab.transport.Waiting;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the snapshot thread. A job takes its views on the apply thread, and writes them on that one. Only one job may hold views
+ * of a state machine, which may support no more.
+ */
+public final class ViewJobs {
+    /** Warn if a job has run for this long when a snapshot or an export is due. */
+    private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final OpenViews openViews;
+    private final NodeLog log;
+    private final Queue<Job> running = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
+    private long startedNanos;
+
+    ViewJobs(OpenViews openViews, NodeLog log) {
+        this.openViews = openViews;
+        this.log = log;
+    }
+
+    /** One use of the thread. As a check, it throws once the job should end. */
+    public final class Job implements ViewOutput.Check {
+        public final OpenViews.Group views = openViews.newGroup();
+
+        /** The mounts of a trial. Any other job counts as holding all. */
+        final List<Integer> tried = new ArrayList<>();
+
+        private final Kind kind;
+        private @Nullable Thread thread;
+
+        private Job(Kind kind) {
+            this.kind = kind;
+        }
+
+        /** Returns whether the node has ended the job, so that its failure is no error. */
+        public boolean isCancelled() {
+            return closed || views.isCancelled();
+        }
+
+        @Override
+        public void run() throws IOException {
+            views.requireNotCancelled();
+            if (closed || thread == null) {
+                throw new IOException(closed ? "the node is closing" : "no thread could be started");
+            }
+        }
+    }
+
+    /**
+     * Runs a job, and closes its views afterwards. Apply thread, while the job's state machines are not {@link #isBusy busy}.
+     *
+     * @param capture takes the views, and returns the tasks that write them. Each task handles its own failure
+     * @param then runs when the next job may start
+     */
+    public void start(Kind kind, Function<Job, List<Runnable>> capture, Runnable then) {
+        Job job = new Job(kind);
+        List<Runnable> tasks = capture.apply(job);
+        Runnable body = () -> {
+            try (job.views) {
+                tasks.forEach(Runnable::run);
+            } finally {
+                running.remove(job);
+                then.run();
+            }
+        };
+        if (tasks.isEmpty()) {
+            body.run();
+            return;
+        }
+        startedNanos = System.nanoTime();
+        job.thread = Threads.daemon(log.threadName("snapshot"), body);
+        running.add(job);
+        try {
+            job.thread.start();
+        } catch (OutOfMemoryError noThread) {
+            job.thread = null;
+            body.run(); // The tasks fail at their first check.
+        }
+    }
+
+    /** Returns whether a view of one of these mounts may be in use. Any thread. */
+    public boolean isBusy(Predicate<Integer> mounts) {
+        return running.stream()
+                .anyMatch(job -> job.kind != Kind.TRIAL || job.tried.stream().anyMatch(mounts));
+    }
+
+    @Nullable
+    Kind blockerOf(Kind wanted) {
+        Job job = running.peek();
+        if (job != null && job.thread != null && wanted != Kind.TRIAL) {
+            RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();
+            if (System.nanoTime() - startedNanos >= LONG_NANOS) {
+                startedNanos = System.nanoTime();
+                log.warn(
+                        "a snapshot is due but the previous one is still being written; the log grows until it finishes; "
+                                + Waiting.at(job.thread),
+                        null);
+            }
+        }
+        return job == null ? null : job.kind;
+    }
+
+    /** Any thread. */
+    public List<Thread> threads() {
+        return running.stream().map(job -> job.thread).filter(Objects::nonNull).toList();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Abandons the running jobs. Any thread. */
+    public void close() {
+        closed = true;
+    }
+}
