@@ -190,15 +190,10 @@ final class NodeOptions {
                 payloadBytesMaxSet
                         ? NodeConfig.Payload.exactly(payloadBytesMax)
                         : new NodeConfig.Payload(payloadBytesMax, payloadBytesPreferred, PAYLOAD_BYTES_LIMIT),
-                outstanding.requests(),
-                outstanding.bytes(),
                 memory,
-                waitForRoom,
-                rejectEarly,
-                snapshotTransactions,
-                snapshotLogBytes(),
-                /* snapshotIntervalIsExact= */ snapshotLogBytes != null,
-                checkpoints,
+                new NodeConfig.Admission(outstanding.requests(), outstanding.bytes(), waitForRoom, rejectEarly),
+                new NodeConfig.Snapshots(
+                        snapshotTransactions, snapshotLogBytes(), snapshotLogBytes != null, checkpoints),
                 segmentBytes(),
                 diskReserveBytes,
                 callbackExecutor,

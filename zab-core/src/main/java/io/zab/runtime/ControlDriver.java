@@ -9,6 +9,7 @@ import io.zab.message.Configuration;
 import io.zab.message.PeerEntry;
 import io.zab.message.Recovered;
 import io.zab.message.SnapshotHeader;
+import io.zab.protocol.Applier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.SettingsCheck;
@@ -29,13 +30,8 @@ import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.resize.EditPolicy;
 import io.zab.runtime.resize.ListFile;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
-import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.StopSignal;
-import io.zab.storage.Disk;
 import io.zab.transport.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
@@ -60,11 +56,8 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     private final ListFile listFile;
     private final LayoutGuard layouts;
     private final int payloadBytesMax;
-    private final Mailbox<Input> mailbox;
+    private final NodeScope scope;
     private final Permits permits;
-    private final StatusBoard board;
-    private final StopSignal stop;
-    private final NodeLog log;
 
     /** For each mount whose version needs a request, whether one is in the mailbox. The keys never change. */
     private final Map<Integer, AtomicBoolean> requested = new HashMap<>();
@@ -72,35 +65,32 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     private volatile Zxid restoredFrom = Zxid.NONE;
     private @Nullable Running running;
 
-    ControlDriver(
-            NodeConfig config,
-            Recovered recovered,
-            Mailbox<Input> mailbox,
-            Permits permits,
-            StatusBoard board,
-            StopSignal stop,
-            NodeLog log) {
+    ControlDriver(NodeConfig config, Recovered recovered, Applier applier, Permits permits, NodeScope scope) {
+        this.scope = scope;
         this.payloadBytesMax = config.payloadBytesMax();
-        this.mailbox = mailbox;
         this.permits = permits;
-        this.board = board;
-        this.stop = stop;
-        this.log = log;
-        this.active = new ActiveMounts(board);
-        this.skipped = new SkippedState(() -> Control.maySkip(config.self(), board.peer()), reason -> {
-            board.publishIncomplete(reason);
-            log.info(reason + ". It serves its other mounts, but cannot become a voter or write a backup");
-        });
-        this.unnamed =
-                new UnnamedMachine(config.stateMachine(), config.addresses().containsKey(config.self()), skipped);
+        this.active = new ActiveMounts(scope.board());
+        this.skipped = new SkippedState(
+                () -> Control.maySkip(config.self(), scope.board().peer()), reason -> {
+                    scope.board().publishIncomplete(reason);
+                    scope.log()
+                            .info(reason + ". It serves its other mounts, but cannot become a voter or write a backup");
+                });
+        this.unnamed = new UnnamedMachine(
+                config.stateMachine(), config.addresses().containsKey(config.self()), applier::isVoter, skipped);
         this.settings = settingsOf(config);
         settings.mounts().stream()
                 .filter(ControlSettings.Mounted::needsRequest)
                 .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
-        this.layouts = new LayoutGuard(config.self(), config.mounts(), log);
-        this.listFile = new ListFile((Disk) config.disk(), log);
+        this.layouts = new LayoutGuard(config.self(), config.mounts(), scope.log());
+        this.listFile = new ListFile(config.disk(), scope.log());
         this.control = new Control(
-                settings, unnamed, openList(listFile, config, recovered), this, board.peer(), System.nanoTime());
+                settings,
+                unnamed,
+                openList(listFile, config, recovered),
+                this,
+                scope.board().peer(),
+                System.nanoTime());
     }
 
     private static ListHistory openList(ListFile file, NodeConfig config, Recovered recovered) {
@@ -182,7 +172,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     void linkDown(PeerId peer) {
-        layouts.onLinkDown(peer, board.peer().members());
+        layouts.onLinkDown(peer, scope.board().peer().members());
         control.linkDown(peer);
     }
 
@@ -196,18 +186,18 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     @Override
     public void onAnnouncement(PeerId from, Announcement announcement) {
         unnamed.onAnnouncement(from, announcement);
-        mailbox.put(peer -> control.announced(from, announcement));
+        scope.mailbox().put(peer -> control.announced(from, announcement));
     }
 
     @Override
     public void onUnreadable(PeerId from) {
-        log.debug("ignored an unreadable announcement of peer {}", from);
+        scope.log().debug("ignored an unreadable announcement of peer {}", from);
     }
 
     @Override
     public void onRegistration(PeerId from) {
         unnamed.onRegistration(from);
-        mailbox.put(peer -> control.registered(from));
+        scope.mailbox().put(peer -> control.registered(from));
     }
 
     @Override
@@ -217,12 +207,12 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
                 .filter(entry -> entry.zxid().equals(entry.sealedAt()))
                 .forEach(entry -> restoredFrom = entry.zxid());
         List<PeerId> registered = header.peers().stream().map(PeerEntry::peer).toList();
-        mailbox.put(peer -> control.restored(registered));
+        scope.mailbox().put(peer -> control.restored(registered));
     }
 
     void onActive(MountVersion version) {
         active.publish(version);
-        mailbox.put(peer -> control.activated(version));
+        scope.mailbox().put(peer -> control.activated(version));
     }
 
     // ---- Any thread
@@ -230,7 +220,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     void requestVersion(int mount) {
         AtomicBoolean queued = requested.get(mount);
         if (queued != null && !queued.getAndSet(true)) {
-            mailbox.put(peer -> {
+            scope.mailbox().put(peer -> {
                 queued.set(false);
                 control.needVersion(mount, Integer.MAX_VALUE);
             });
@@ -238,8 +228,10 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     String describeRequest(int mount) {
-        String notReady = board.notReadyReason();
-        return notReady == null ? control.describeRequest(mount) : board.nodeLabel() + " is not ready: " + notReady;
+        String notReady = scope.board().notReadyReason();
+        return notReady == null
+                ? control.describeRequest(mount)
+                : scope.board().nodeLabel() + " is not ready: " + notReady;
     }
 
     Zxid restoredFrom() {
@@ -264,7 +256,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
         PendingProposal proposal = new PendingProposal(payload, deadline, Nanos.until(deadline));
         proposal.useLane(MountHost.Lane.URGENT);
         kind.accept(proposal);
-        if (permits.tryTakeControl(reservedPermits()) && !mailbox.put(proposal)) {
+        if (permits.tryTakeControl(reservedPermits()) && !scope.mailbox().put(proposal)) {
             permits.releaseControl(1);
         }
     }
@@ -276,11 +268,12 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
 
     @Override
     public void stopIncomplete() {
-        stop.stop(
-                Reason.STATE_MACHINE_FAILED,
-                skipped.describe()
-                        + ". It is a voter, so it stops. Start it with the same state machines as the other nodes",
-                null);
+        scope.stop()
+                .stop(
+                        Reason.STATE_MACHINE_FAILED,
+                        skipped.describe()
+                                + ". It is a voter, so it stops. Start it with the same state machines as the other nodes",
+                        null);
     }
 
     @Override
@@ -290,12 +283,15 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
 
     @Override
     public void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
-        running().peer.change(new LocalChange(change, deadlineNanos, control, board.peerErrors(), answer));
+        running()
+                .peer
+                .change(new LocalChange(
+                        change, deadlineNanos, control, scope.board().peerErrors(), answer));
     }
 
     @Override
     public void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
-        mailbox.put(peer -> control.change(peer.status(), change, deadlineNanos, answer));
+        scope.mailbox().put(peer -> control.change(peer.status(), change, deadlineNanos, answer));
     }
 
     @Override
@@ -315,16 +311,16 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
 
     @Override
     public void info(String text) {
-        log.info(text);
+        scope.log().info(text);
     }
 
     @Override
     public void warn(String text) {
-        log.warn(text, null);
+        scope.log().warn(text, null);
     }
 
     @Override
     public void warnRateLimited(String kind, String text) {
-        log.warnRateLimited(kind, text);
+        scope.log().warnRateLimited(kind, text);
     }
 }

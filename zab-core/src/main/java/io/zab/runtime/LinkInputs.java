@@ -10,11 +10,10 @@ import io.zab.protocol.Peer;
 import io.zab.protocol.control.Note;
 import io.zab.runtime.compare.StateTransfer;
 import io.zab.runtime.mount.MountEvents;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.PeerErrors;
 import io.zab.runtime.support.Input;
-import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RoundRunner;
-import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns transport events into protocol inputs. Runs on the transport's threads and never blocks. */
 final class LinkInputs implements LinkListener {
     private final RoundRunner rounds;
-    private final StopSignal stop;
+    private final NodeScope scope;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
     private final ControlDriver driver;
@@ -35,21 +34,19 @@ final class LinkInputs implements LinkListener {
     private final ClusterIdWatch clusterIdWatch;
     private final StateTransfer transfer;
     private final PayloadLimitWatch payloadLimit;
-    private final NodeLog log;
     /** The linked peers that do not listen. */
     private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
 
     LinkInputs(
             RoundRunner rounds,
-            StopSignal stop,
-            PeerErrors peerErrors,
             MountEvents mountEvents,
             ControlDriver driver,
             ObserverIdCheck id,
             ClusterIdWatch clusterIdWatch,
             StateTransfer transfer,
             PayloadLimitWatch payloadLimit,
-            NodeLog log) {
+            NodeScope scope) {
+        this.scope = scope;
         this.driver = driver;
         this.id = id;
         this.clusterIdWatch = clusterIdWatch;
@@ -57,9 +54,7 @@ final class LinkInputs implements LinkListener {
         this.payloadLimit = payloadLimit;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
-        this.stop = stop;
-        this.peerErrors = peerErrors;
-        this.log = log;
+        this.peerErrors = scope.board().peerErrors();
     }
 
     @Override
@@ -76,7 +71,7 @@ final class LinkInputs implements LinkListener {
         id.onLinkUp();
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
-        log.debug("link {} to peer {} is up", link, hello.peer());
+        scope.log().debug("link {} to peer {} is up", link, hello.peer());
         rounds.deliver(peer -> {
             clusterIdWatch.onLinkUp(link, hello);
             peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters());
@@ -109,7 +104,7 @@ final class LinkInputs implements LinkListener {
                 rounds.deliver(peer -> driver.note(from, link, note));
             }
         } catch (IOException e) {
-            log.debug("ignored an unreadable note of peer {}", from);
+            scope.log().debug("ignored an unreadable note of peer {}", from);
         }
     }
 
@@ -133,7 +128,7 @@ final class LinkInputs implements LinkListener {
             mountEvents.onLinkDown(from, loss);
             peerErrors.recordLinkDown(from, "the link broke: " + detail);
         }
-        log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
+        scope.log().debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
         rounds.deliver(new LinkDown(from, link, loss + ": " + detail));
     }
 
@@ -161,7 +156,7 @@ final class LinkInputs implements LinkListener {
     public void unreachable(@Nullable PeerId peer, String reason) {
         peerErrors.recordUnreachable(peer, reason);
         // DEBUG only, because a transport normally logs this itself.
-        log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, reason);
+        scope.log().debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, reason);
     }
 
     @Override
@@ -208,11 +203,11 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void failed(Throwable cause) {
-        stop.fail("the transport", cause);
+        scope.stop().fail("the transport", cause);
     }
 
     @Override
     public String nameSettings(String message) {
-        return log.nameSettings(message);
+        return scope.log().nameSettings(message);
     }
 }

@@ -17,7 +17,7 @@ import io.zab.protocol.DriverControl;
 import io.zab.runtime.admission.MountGate;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.admission.RequestAdmission;
-import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.CallbackStages;
 import io.zab.runtime.request.PendingProposal;
@@ -25,14 +25,11 @@ import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.HealthChecks;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeMetrics;
 import io.zab.runtime.support.RoundRunner;
-import io.zab.runtime.support.StopSignal;
-import io.zab.storage.Store;
 import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.Objects;
@@ -59,17 +56,14 @@ final class Node implements ZabNode, DriverControl {
     private static final long MOUNTS_CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     private final AtomicInteger pendingTransfers = new AtomicInteger();
-    private final Mailbox<Input> mailbox;
+    private final NodeScope scope;
     private final RoundRunner rounds;
     private final RequestAdmission admission;
     private final CallbackStages stages;
     private final Permits permits;
-    private final StatusBoard board;
-    private final DiskSpace space;
-    private final StopSignal stop;
+    private final NodeStore files;
     private final RequestExceptions exceptions;
     private final NodeThreads threads;
-    private final Store store;
     private final Duration timeout;
     private final PayloadLimitWatch payloadLimit;
     private final boolean hasStateMachine;
@@ -85,40 +79,32 @@ final class Node implements ZabNode, DriverControl {
     Node(
             NodeConfig config,
             PayloadLimitWatch payloadLimit,
-            Mailbox<Input> mailbox,
             RoundRunner rounds,
             RequestAdmission admission,
-            Permits permits,
-            StatusBoard board,
-            DiskSpace space,
-            StopSignal stop,
-            RequestExceptions exceptions,
+            Requests requests,
+            NodeStore files,
             NodeThreads threads,
-            Store store,
             ControlDriver driver,
             MountGate mounts,
             MountEvents mountEvents,
-            NodeMetrics metrics,
-            ClusterAdmin admin) {
+            ClusterAdmin admin,
+            NodeScope scope) {
+        this.scope = scope;
         this.admin = admin;
-        this.stages = threads.stages();
-        this.metrics = metrics;
+        this.stages = requests.callbacks().stages();
+        this.metrics = scope.log().metrics();
         this.health = new HealthChecks(
                 config.timeouts(), config.addresses().containsKey(config.self()), driver.control()::standingOf);
         this.mounts = mounts;
         this.driver = driver;
         this.mountEvents = mountEvents;
         this.hasStateMachine = config.stateMachine() != null;
-        this.mailbox = mailbox;
         this.rounds = rounds;
         this.admission = admission;
-        this.permits = permits;
-        this.board = board;
-        this.space = space;
-        this.stop = stop;
-        this.exceptions = exceptions;
+        this.permits = requests.permits();
+        this.files = files;
+        this.exceptions = requests.exceptions();
         this.threads = threads;
-        this.store = store;
         this.timeout = config.proposeTimeout();
         this.payloadLimit = payloadLimit;
     }
@@ -135,8 +121,9 @@ final class Node implements ZabNode, DriverControl {
         Objects.requireNonNull(payload, "payload");
         PendingProposal proposal = newProposal(payload, deadline);
         if (!hasStateMachine) {
-            return ZabFuture.failed(new NotAppliedException(RequestExceptions.NOT_APPLIED + board.nodeLabel()
-                    + " has no stateMachine(...). Propose through one of its mounts instead"));
+            return ZabFuture.failed(new NotAppliedException(
+                    RequestExceptions.NOT_APPLIED + scope.board().nodeLabel()
+                            + " has no stateMachine(...). Propose through one of its mounts instead"));
         }
         return submit(proposal);
     }
@@ -237,7 +224,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public void awaitReady(Duration within) throws TimeoutException, InterruptedException {
-        board.awaitReady(within);
+        scope.board().awaitReady(within);
     }
 
     @Override
@@ -247,13 +234,17 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public NodeStatus status() {
-        return board.status(store.syncs(), space.latest());
+        return scope.board().status(files.store().syncs(), files.space().latest());
     }
 
     @Override
     public NodeHealth health() {
         NodeHealth own = health.check(
-                status(), board.members(), board.age(), board.replicas().progress(), closing.get());
+                status(),
+                scope.board().members(),
+                scope.board().age(),
+                scope.board().replicas().progress(),
+                closing.get());
         String mismatch = peerListProblem();
         if (mismatch != null && own.live().ok()) {
             return new NodeHealth(own.live(), NodeHealth.Check.failed(mismatch), own.safeToRestart());
@@ -268,11 +259,11 @@ final class Node implements ZabNode, DriverControl {
     @Nullable
     String peerListProblem() {
         String problem = driver.control().settingsProblem();
-        return problem == null ? null : board.nameSettings(problem);
+        return problem == null ? null : scope.board().nameSettings(problem);
     }
 
     private NodeHealth withIncompleteReason(NodeHealth own) {
-        String incomplete = board.incompleteReason();
+        String incomplete = scope.board().incompleteReason();
         return incomplete == null || !own.ready().ok()
                 ? own
                 : new NodeHealth(
@@ -314,10 +305,10 @@ final class Node implements ZabNode, DriverControl {
                     target, PENDING_TRANSFERS_MAX + " transfer requests are already pending"));
         }
         PendingTransfer transfer = new PendingTransfer(target, pendingTransfers::decrementAndGet, stages);
-        if (!mailbox.put(transfer)) {
+        if (!scope.mailbox().put(transfer)) {
             pendingTransfers.decrementAndGet();
-            return ZabFuture.failed(
-                    exceptions.transferFailed(target, RequestExceptions.describeEnd(stop.describeFailure())));
+            return ZabFuture.failed(exceptions.transferFailed(
+                    target, RequestExceptions.describeEnd(scope.stop().describeFailure())));
         }
         return transfer.future();
     }
@@ -338,8 +329,8 @@ final class Node implements ZabNode, DriverControl {
         permits.close();
         // The state machine cannot wait for in-flight requests, because it would have to apply them. Any other second
         // caller, such as a shutdown hook, waits for the first instead of cutting the graceful shutdown short.
-        if (threads.isApplyThread() || !mailbox.put(mounts::leave)) {
-            stop.close();
+        if (threads.isApplyThread() || !scope.mailbox().put(mounts::leave)) {
+            scope.stop().close();
         }
         threads.awaitEnd(now);
         if (first) {
@@ -361,11 +352,11 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public void halt() {
-        stop.close();
+        scope.stop().close();
     }
 
     @Override
     public boolean isHalted() {
-        return stop.get() != null;
+        return scope.stop().get() != null;
     }
 }

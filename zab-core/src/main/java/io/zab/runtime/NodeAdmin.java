@@ -40,15 +40,14 @@ final class NodeAdmin implements ClusterAdmin {
             StatusBoard board,
             VoterChanges changes,
             UpgradeRequests upgrades,
-            OnlineBackups backups,
-            CheckRequests checks,
+            StateMachines machines,
             RequestAdmission admission,
             SortedMap<PeerId, PeerAddress> listed,
             Endpoint endpoint) {
         this.listed = listed;
         this.endpoint = endpoint;
-        this.backups = backups;
-        this.checks = checks;
+        this.backups = machines.backups();
+        this.checks = machines.checks();
         this.admission = admission;
         this.board = board;
         this.changes = changes;

@@ -13,6 +13,7 @@ import io.zab.protocol.PeerSettings;
 import io.zab.runtime.admission.MemoryBudget;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.resize.EditPolicy;
+import io.zab.storage.Disk;
 import io.zab.transport.Transport;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The builder's validated settings.
  *
- * @param disk the {@code io.zab.storage.Disk}, typed loosely so that the API does not depend on that interface
- * @param snapshotIntervalIsExact whether the application has set the interval
+ * @param storage the {@code io.zab.storage.Disk}, typed loosely so that the API does not depend on that interface
  * @param callbackExecutor the application's executor, or null to use a thread of the node
  * @param level the feature level, 1 or 2
  * @param idIsRandom whether {@code self} was chosen at random, so that the data directory's id takes precedence
@@ -39,7 +39,7 @@ public record NodeConfig(
         String cluster,
         PeerId self,
         SortedMap<PeerId, PeerAddress> addresses,
-        AutoCloseable disk,
+        AutoCloseable storage,
         Transport transport,
         @Nullable StateMachine stateMachine,
         int priority,
@@ -47,15 +47,9 @@ public record NodeConfig(
         Duration syncTimeout,
         Duration proposeTimeout,
         Payload payload,
-        int outstandingRequestsMax,
-        long outstandingBytesMax,
         MemoryBudget memory,
-        boolean waitForRoom,
-        boolean rejectEarly,
-        long snapshotTransactions,
-        long snapshotLogBytes,
-        boolean snapshotIntervalIsExact,
-        boolean checkpoints,
+        Admission admission,
+        Snapshots snapshots,
         long segmentBytes,
         long diskReserveBytes,
         @Nullable Executor callbackExecutor,
@@ -104,6 +98,15 @@ public record NodeConfig(
         }
     }
 
+    public record Admission(int requestsMax, long bytesMax, boolean waitForRoom, boolean rejectEarly) {}
+
+    /** @param isExact whether the application has set the interval */
+    public record Snapshots(long transactions, long logBytes, boolean isExact, boolean checkpoints) {}
+
+    Disk disk() {
+        return (Disk) storage;
+    }
+
     int payloadBytesMax() {
         return payload.sized();
     }
@@ -131,13 +134,13 @@ public record NodeConfig(
     }
 
     private NodeConfig copy(PeerId id, Payload sizes, MemoryBudget budget) {
-        MemoryBudget.Outstanding given = new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax);
+        MemoryBudget.Outstanding given = new MemoryBudget.Outstanding(admission.requestsMax, admission.bytesMax);
         MemoryBudget.Outstanding outstanding = given.equals(memory.outstanding()) ? budget.outstanding() : given;
         return new NodeConfig(
                 cluster,
                 id,
                 addresses,
-                disk,
+                storage,
                 transport,
                 stateMachine,
                 priority,
@@ -145,15 +148,10 @@ public record NodeConfig(
                 syncTimeout,
                 proposeTimeout,
                 sizes,
-                outstanding.requests(),
-                outstanding.bytes(),
                 budget,
-                waitForRoom,
-                rejectEarly,
-                snapshotTransactions,
-                snapshotLogBytes,
-                snapshotIntervalIsExact,
-                checkpoints,
+                new Admission(
+                        outstanding.requests(), outstanding.bytes(), admission.waitForRoom, admission.rejectEarly),
+                snapshots,
                 segmentBytes,
                 diskReserveBytes,
                 callbackExecutor,

@@ -18,6 +18,7 @@ import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
+import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.ReadRequest;
 import io.zab.protocol.TransferRequest;
@@ -36,10 +37,9 @@ import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.LeaderFlapDetector;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.support.Input;
 import io.zab.runtime.support.RuntimeMark;
-import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Endpoint;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,12 +61,10 @@ final class NodeEffects implements Effects {
     private final InflightProposals inflight;
     private final OpenReads reads;
     private final Callbacks callbacks;
-    private final StatusBoard board;
+    private final NodeScope scope;
     private final RequestExceptions exceptions;
     private final LoadShedder shedder;
     private final VoterChanges changes;
-    private final StopSignal stop;
-    private final NodeLog log;
 
     private List<LogWork> forLog = new ArrayList<>();
     private List<ApplyWork> forApply = new ArrayList<>();
@@ -82,28 +80,21 @@ final class NodeEffects implements Effects {
             Endpoint endpoint,
             LogThread logThread,
             ApplyThread applyThread,
-            InflightProposals inflight,
-            OpenReads reads,
-            Callbacks callbacks,
-            StatusBoard board,
-            RequestExceptions exceptions,
+            Requests requests,
             LoadShedder shedder,
             VoterChanges changes,
-            StopSignal stop,
-            NodeLog log) {
+            NodeScope scope) {
+        this.scope = scope;
         this.endpoint = endpoint;
         this.commitDelay = new CommitDelay(endpoint::send);
         this.logThread = logThread;
         this.applyThread = applyThread;
-        this.inflight = inflight;
-        this.reads = reads;
-        this.callbacks = callbacks;
-        this.board = board;
-        this.exceptions = exceptions;
+        this.inflight = requests.inflight();
+        this.reads = requests.reads();
+        this.callbacks = requests.callbacks();
+        this.exceptions = requests.exceptions();
         this.shedder = shedder;
         this.changes = changes;
-        this.stop = stop;
-        this.log = log;
     }
 
     CommitDelay commitDelay() {
@@ -161,23 +152,24 @@ final class NodeEffects implements Effects {
 
     /** Records a rejection. Most are a normal part of elections; only those that need an operator are warnings. */
     private void reportRejection(PeerId peer, Message.Rejection reason, String detail) {
-        board.peerErrors().recordRejection(peer, reason, detail);
+        scope.board().peerErrors().recordRejection(peer, reason, detail);
         String refused = "peer " + peer + " is rejected: " + detail;
         switch (reason) {
             case ROLLED_BACK ->
-                log.warnRateLimited(
-                        "rolled back " + peer,
-                        refused
-                                + ". Restart it after it has stopped: it then quarantines its directory and fetches"
-                                + " the state again. Never restore a peer's directory from a copy; delete it instead");
-            case FOREIGN_HISTORY -> log.warnRateLimited("foreign " + peer, refused);
-            default -> log.debug("{}, {}", refused, reason);
+                scope.log()
+                        .warnRateLimited(
+                                "rolled back " + peer,
+                                refused
+                                        + ". Restart it after it has stopped: it then quarantines its directory and fetches"
+                                        + " the state again. Never restore a peer's directory from a copy; delete it instead");
+            case FOREIGN_HISTORY -> scope.log().warnRateLimited("foreign " + peer, refused);
+            default -> scope.log().debug("{}, {}", refused, reason);
         }
     }
 
     @Override
     public void disconnect(PeerId peer, long link, String reason) {
-        log.warnRateLimited("disconnect " + peer, "closing the link to peer " + peer + ": " + reason);
+        scope.log().warnRateLimited("disconnect " + peer, "closing the link to peer " + peer + ": " + reason);
         endpoint.disconnect(peer, link, reason);
     }
 
@@ -220,8 +212,8 @@ final class NodeEffects implements Effects {
         if (inflight.settle(pending)) {
             toRelease.add(pending);
         }
-        PeerStatus then = board.peer();
-        String stoppedBy = stop.describeFailure();
+        PeerStatus then = scope.board().peer();
+        String stoppedBy = scope.stop().describeFailure();
         // If the outcome is already decided, the proposal was applied. Deliver it from here too, because a hanging next
         // transaction may be holding it back.
         pending.fail(() -> exceptions.proposalFailed(outcome, pending.deadline(), sequence, then, stoppedBy));
@@ -243,14 +235,18 @@ final class NodeEffects implements Effects {
     @Override
     public void transferred(TransferRequest transfer, @Nullable String reason) {
         // The protocol knows that it stopped, but not why the node did.
-        boolean ends = reason != null && stop.get() != null;
+        boolean ends = reason != null && scope.stop().get() != null;
         completeTransfer(
-                transfer, ends ? reason + "; " + RequestExceptions.describeEnd(stop.describeFailure()) : reason);
+                transfer,
+                ends
+                        ? reason + "; "
+                                + RequestExceptions.describeEnd(scope.stop().describeFailure())
+                        : reason);
     }
 
     /** Fails all pending transfer requests at shutdown. */
     void failTransfers() {
-        String reason = RequestExceptions.describeEnd(stop.describeFailure());
+        String reason = RequestExceptions.describeEnd(scope.stop().describeFailure());
         List.copyOf(transfers).forEach(transfer -> completeTransfer(transfer, reason));
     }
 
@@ -291,8 +287,8 @@ final class NodeEffects implements Effects {
             RuntimeMark.READ_EXPIRED_IN_THE_QUEUE.hit();
             readsNeedReview = true;
         }
-        PeerStatus then = board.peer();
-        String stoppedBy = stop.describeFailure();
+        PeerStatus then = scope.board().peer();
+        String stoppedBy = scope.stop().describeFailure();
         read.fail(() -> exceptions.readFailed(cause, phase, read.deadline(), then, stoppedBy));
         toComplete.add(read); // as in settle: the next read may be hanging
     }
@@ -303,17 +299,24 @@ final class NodeEffects implements Effects {
     public void roleChanged(
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         long now = System.nanoTime();
-        RoleChange change =
-                new RoleChange(Instant.now(), from, to, reason, leader, epoch, last, log.nameSettings(detail));
-        log.logRoleChange(change, board.peer().committed(), (now - roleSinceNanos) / 1_000_000);
+        RoleChange change = new RoleChange(
+                Instant.now(),
+                from,
+                to,
+                reason,
+                leader,
+                epoch,
+                last,
+                scope.log().nameSettings(detail));
+        scope.log().logRoleChange(change, scope.board().peer().committed(), (now - roleSinceNanos) / 1_000_000);
         roleSinceNanos = now;
         String often = to == Role.LOOKING ? flapDetector.recordLoss(reason, now) : null;
         if (often != null) {
-            log.warnRateLimited("leader losses", often);
+            scope.log().warnRateLimited("leader losses", often);
         }
-        board.add(change);
+        scope.board().add(change);
         events.add(listener -> listener.onRoleChange(change));
-        if (to == Role.STOPPED && stop.get() == null) {
+        if (to == Role.STOPPED && scope.stop().get() == null) {
             onProtocolStop(reason, change.detail());
         }
     }
@@ -334,11 +337,11 @@ final class NodeEffects implements Effects {
             default -> "the protocol has stopped";
         };
         String message = detail.isEmpty() ? what : what + ": " + detail;
-        stop.stop(reason, message, null);
-        Throwable failure = stop.failure();
+        scope.stop().stop(reason, message, null);
+        Throwable failure = scope.stop().failure();
         if (failure != null) {
             // Publish the failure before the role, so that awaitReady can report the cause.
-            board.publishFailure(failure);
+            scope.board().publishFailure(failure);
         }
     }
 
@@ -347,21 +350,29 @@ final class NodeEffects implements Effects {
         publishStep(new FailoverStep(Instant.now(), System.nanoTime(), kind, peer, epoch, zxid, detail));
     }
 
-    /** Records that the first transaction of an epoch has been applied. */
-    void recordFirstWrite(Zxid zxid, long nanos) {
-        Instant at = Instant.now().minusNanos(System.nanoTime() - nanos);
-        publishStep(new FailoverStep(at, nanos, FailoverStep.Kind.FIRST_WRITE, null, zxid.epoch(), zxid, ""));
+    /** The apply thread has applied the first transaction of an epoch. */
+    record FirstWrite(Zxid zxid, Instant at, long nanos) implements Input {
+        @Override
+        public void deliverTo(Peer peer) {}
+    }
+
+    void onFirstWrite(FirstWrite first, long epoch) {
+        // Transactions of older epochs are only catch-up.
+        if (first.zxid.epoch() == epoch) {
+            publishStep(new FailoverStep(
+                    first.at, first.nanos, FailoverStep.Kind.FIRST_WRITE, null, epoch, first.zxid, ""));
+        }
     }
 
     private void publishStep(FailoverStep step) {
-        log.logStep(step);
-        board.add(step);
+        scope.log().logStep(step);
+        scope.board().add(step);
         events.add(listener -> listener.onFailoverStep(step));
     }
 
     @Override
     public void dropped(PeerId from, Message message, Dropped reason) {
-        log.debug("dropped {} from peer {}: {}", message.getClass().getSimpleName(), from, reason);
+        scope.log().debug("dropped {} from peer {}: {}", message.getClass().getSimpleName(), from, reason);
     }
 
     @Override

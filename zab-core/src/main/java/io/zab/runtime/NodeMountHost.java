@@ -10,8 +10,7 @@ import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.request.PendingProposal;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.StopSignal;
+import io.zab.runtime.status.NodeScope;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -25,14 +24,11 @@ final class NodeMountHost implements MountHost {
     private final Node node;
     private final NodeConfig config;
     private final ControlDriver driver;
-    private final StatusBoard board;
-    private final StopSignal stop;
+    private final NodeScope scope;
     private final String label;
 
-    NodeMountHost(
-            MountSpec mount, Node node, NodeConfig config, ControlDriver driver, StatusBoard board, StopSignal stop) {
-        this.board = board;
-        this.stop = stop;
+    NodeMountHost(MountSpec mount, Node node, NodeConfig config, ControlDriver driver, NodeScope scope) {
+        this.scope = scope;
         this.id = mount.id();
         this.label = mount.descriptor().label();
         this.node = node;
@@ -62,7 +58,7 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public boolean waitsForRoom() {
-        return config.waitForRoom();
+        return config.admission().waitForRoom();
     }
 
     @Override
@@ -85,7 +81,7 @@ final class NodeMountHost implements MountHost {
         if (config.level() != 1 || config.addresses().size() != 1) {
             return false;
         }
-        PeerMembers members = board.peer().members();
+        PeerMembers members = scope.board().peer().members();
         return members.voters().size() == 1
                 && members.voters().contains(config.self())
                 && members.pendingVoters().isEmpty();
@@ -108,17 +104,17 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public @Nullable String heldUpgrade() {
-        return board.notReadyReason() == null ? driver.control().describeHold(id) : null;
+        return scope.board().notReadyReason() == null ? driver.control().describeHold(id) : null;
     }
 
     @Override
     public boolean isSuspended() {
-        return board.suspendedReason() != null;
+        return scope.board().suspendedReason() != null;
     }
 
     @Override
     public boolean isFollowedBy(PeerId peer) {
-        return board.isFollowedBy(peer, config.timeouts().followerTimeout());
+        return scope.board().isFollowedBy(peer, config.timeouts().followerTimeout());
     }
 
     @Override
@@ -163,12 +159,12 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public void fail(Throwable cause) {
-        stop.fail(label, cause);
+        scope.stop().fail(label, cause);
     }
 
     @Override
     public String nameSettings(String message) {
-        return board.nameSettings(message);
+        return scope.board().nameSettings(message);
     }
 
     @Override
@@ -178,8 +174,9 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public void limitLeaderSilence(Duration limit) {
-        board.limitLeaderSilence(Math.max(
-                TimeUnit.NANOSECONDS.convert(limit),
-                5 * config.timeouts().heartbeat().toNanos()));
+        scope.board()
+                .limitLeaderSilence(Math.max(
+                        TimeUnit.NANOSECONDS.convert(limit),
+                        5 * config.timeouts().heartbeat().toNanos()));
     }
 }

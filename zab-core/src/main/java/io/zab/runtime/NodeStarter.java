@@ -49,9 +49,12 @@ import io.zab.runtime.mount.LayoutFiles;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.UsedInstances;
+import io.zab.runtime.ondisk.DatabaseStart;
 import io.zab.runtime.ondisk.NodeDatabase;
+import io.zab.runtime.ondisk.OnDiskMachine;
 import io.zab.runtime.request.CallbackThread;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
@@ -65,13 +68,13 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RoundRunner;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.StopSignal;
-import io.zab.storage.Disk;
 import io.zab.storage.Store;
 import io.zab.storage.disk.ScratchDisk;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -81,6 +84,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -101,14 +105,13 @@ public final class NodeStarter {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop;
     private final RoundRunner rounds;
-    private final InflightProposals inflight;
+    private final NodeScope scope;
     private final ControlDriver driver;
     private final MountEvents mountEvents;
     private final ClusterIdWatch clusterIdWatch;
     private final PayloadLimitWatch payloadLimit;
     private final StateTransfer transfer;
-    private final OpenReads reads = new OpenReads();
-    private @Nullable NodeDatabase database;
+    private final Applier applier;
 
     private NodeStarter(NodeConfig given, Store store, UnaryOperator<String> settingNames) {
         int storedLimit = PayloadLimit.sealedIn(store.recovered().configurations());
@@ -117,8 +120,8 @@ public final class NodeStarter {
         this.recovered = store.recovered();
         this.log = new NodeLog(config.cluster(), config.self(), settingNames);
         this.permits = new Permits(
-                config.outstandingRequestsMax(),
-                config.outstandingBytesMax(),
+                config.admission().requestsMax(),
+                config.admission().bytesMax(),
                 config.timeouts().followerTimeout(),
                 System::nanoTime);
         this.payloadLimit = new PayloadLimitWatch(config, storedLimit, permits, log);
@@ -131,10 +134,10 @@ public final class NodeStarter {
                 settingNames);
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         this.rounds = new RoundRunner(mailbox, stop, log.watchdog());
-        this.driver = new ControlDriver(config, recovered, mailbox, permits, board, stop, log);
-        int controlPermits = MountHost.CONTROL_PERMITS + driver.reservedPermits();
-        this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
-        this.mountEvents = new MountEvents(config.mounts(), stop, log);
+        this.scope = new NodeScope(mailbox, board, stop, log);
+        this.applier = new Applier(config.self(), boot, recovered.snapshot());
+        this.driver = new ControlDriver(config, recovered, applier, permits, scope);
+        this.mountEvents = new MountEvents(config.mounts(), scope);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
         this.transfer = new StateTransfer(driver.control()::sendTransfer);
@@ -153,7 +156,7 @@ public final class NodeStarter {
         for (int attempt = 0; attempt < ID_ATTEMPTS_MAX; attempt++) {
             Store store = Stores.open(config);
             try {
-                ZabNode node = new NodeStarter(config, store, settingNames).assemble();
+                ZabNode node = new NodeStarter(config, store, settingNames).tryStart();
                 if (node != null) {
                     return node;
                 }
@@ -172,16 +175,16 @@ public final class NodeStarter {
     }
 
     /** Returns null, having applied nothing and started no mount, if the voters refuse a random id. */
-    private @Nullable ZabNode assemble() {
+    private @Nullable ZabNode tryStart() {
         if (config.idIsRandom()
                 && recovered.configurations().stream()
                         .anyMatch(entry -> entry.configuration().voters().containsKey(config.self()))) {
             throw Stores.notAnObservers(config);
         }
+        String prefix = "Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": ";
         String contradiction = SettingsCheck.contradiction(config.peerSettings(boot), recovered.configurations());
         if (contradiction != null) {
-            String message =
-                    "Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": " + contradiction;
+            String message = prefix + contradiction;
             var voters = SettingsCheck.otherVoters(config.peerSettings(boot), recovered.configurations());
             throw voters == null ? new StartException(message) : new VoterMismatchException(message, voters);
         }
@@ -197,13 +200,12 @@ public final class NodeStarter {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
         if (!(config.disk() instanceof ScratchDisk)) {
-            config.mounts().forEach(new LayoutFiles((Disk) config.disk(), log)::check);
+            config.mounts().forEach(new LayoutFiles(config.disk(), log)::check);
         }
-        NodeDatabase opened = Databases.open(config, store, stop, log);
-        database = opened;
+        NodeDatabase opened = openDatabase(prefix);
         ZabNode node = null;
         try {
-            node = connect();
+            node = connect(opened);
             return node;
         } finally {
             if (node == null && opened != null) {
@@ -212,189 +214,152 @@ public final class NodeStarter {
         }
     }
 
-    private @Nullable ZabNode connect() {
+    /** Returns null if no state machine keeps its state on disk. */
+    private @Nullable NodeDatabase openDatabase(String prefix) {
+        OnDiskMachine machine;
+        try {
+            machine = OnDiskMachine.among(config.stateMachine(), config.mounts());
+        } catch (IllegalArgumentException e) {
+            throw new StartException(prefix + e.getMessage());
+        }
+        DatabaseStart.Opened opened = DatabaseStart.open(machine, store, config.disk(), prefix, log);
+        return opened == null
+                ? null
+                : new NodeDatabase(opened, config.snapshots().checkpoints(), store.exports(), stop, log);
+    }
+
+    private @Nullable ZabNode connect(@Nullable NodeDatabase database) {
         ObserverIdCheck id = new ObserverIdCheck(config.idIsRandom(), stop);
-        Endpoint endpoint = config.transport()
-                .open(
-                        hello(),
-                        config.addresses(),
-                        new LinkInputs(
-                                rounds,
-                                stop,
-                                board.peerErrors(),
-                                mountEvents,
-                                driver,
-                                id,
-                                clusterIdWatch,
-                                transfer,
-                                payloadLimit,
-                                log),
-                        config.level());
+        var inputs = new LinkInputs(rounds, mountEvents, driver, id, clusterIdWatch, transfer, payloadLimit, scope);
+        Endpoint endpoint = config.transport().open(hello(), config.addresses(), inputs, config.level());
         try {
             if (id.awaitRefusal()) {
                 log.info("another node has this id, so this observer chooses another one");
                 endpoint.close();
                 return null;
             }
-            return assemble(endpoint);
+            return assemble(endpoint, database);
         } catch (Throwable t) {
             endpoint.close();
             throw t;
         }
     }
 
-    private ZabNode assemble(Endpoint endpoint) {
+    private ZabNode assemble(Endpoint endpoint, @Nullable NodeDatabase database) {
+        Requests requests = requests();
+        NodeStore files =
+                new NodeStore(store, new StoreUsers(), new DiskSpace(store, config.diskReserveBytes(), scope));
+        LogThread logThread = logThread(files, database);
+        StateMachines machines = stateMachines(files, requests, database);
+        ApplyProgress progress = machines.apply().progress();
+        MountGate gate = gate(progress);
+        var shedder = new LoadShedder(progress::backlog, progress::meanNanos, permits);
+        var changes = new VoterChanges(requests.callbacks(), driver.control(), scope);
+        var upgrades = new UpgradeRequests(driver.control(), mailbox, requests.callbacks());
+        var effects = new NodeEffects(endpoint, logThread, machines.apply(), requests, shedder, changes, scope);
+        Peer peer = peer(effects, machines.apply(), files.space(), database);
+        driver.attach(peer, endpoint, logThread);
+        Runnable closeParts = () -> {
+            upgrades.close();
+            permits.close();
+            machines.close();
+            logThread.close();
+        };
+        ProtocolThread protocol = protocolThread(peer, gate, effects, endpoint, requests, machines, closeParts);
+        Duration stallLimit = config.peerSettings(boot).timings().applyStall();
+        var threads = new NodeThreads(protocol, logThread, machines, requests, stallLimit, scope);
+        var admission = new RequestAdmission(
+                permits,
+                shedder,
+                requests.exceptions(),
+                files.space(),
+                payloadLimit::forProposals,
+                threads::isApplicationThread,
+                config.admission().waitForRoom(),
+                config.admission().rejectEarly(),
+                scope);
+        var admin = new NodeAdmin(board, changes, upgrades, machines, admission, config.addresses(), endpoint);
+        var node = new Node(
+                config,
+                payloadLimit,
+                rounds,
+                admission,
+                requests,
+                files,
+                threads,
+                driver,
+                gate,
+                mountEvents,
+                admin,
+                scope);
+        run(node, threads, machines.table(), requests.thread(), closeParts);
+        return node;
+    }
+
+    private Requests requests() {
         Executor given = config.callbackExecutor();
         CallbackThread own = given == null ? new CallbackThread() : null;
-        Callbacks callbacks =
+        var callbacks =
                 new Callbacks(own != null ? own : Objects.requireNonNull(given), config.listener(), permits, log);
-        RequestExceptions exceptions = new RequestExceptions(board, permits, payloadLimit::forProposals);
+        int proposalsMax = config.admission().requestsMax() + MountHost.CONTROL_PERMITS + driver.reservedPermits();
+        var exceptions = new RequestExceptions(board, permits, payloadLimit::forProposals);
+        return new Requests(permits, new InflightProposals(proposalsMax), new OpenReads(), own, callbacks, exceptions);
+    }
 
-        StoreUsers users = new StoreUsers();
-        DiskSpace space = new DiskSpace(store, config.diskReserveBytes(), board, mailbox, log);
-        LogThread logThread = new LogThread(store, users, space, rounds, stop, log);
-        logThread.afterStoreClosed(() -> ObserverIdCheck.replaceIfSuperseded(config, store, stop));
-        FirstWrites firstWrites = new FirstWrites(mailbox);
-        MountTable machines = new MountTable(config.mounts(), driver.unnamed(), driver::onActive);
-        NodeDatabase onDisk = database;
-        if (onDisk != null) {
-            machines.useDatabase(onDisk);
-        }
-        StateMachineRunner runner = new StateMachineRunner(machines, store, users, log, firstWrites::applied);
-        Applier applier = new Applier(config.self(), boot, recovered.snapshot());
-        NodeStore files = new NodeStore(store, users, space);
-        NodeScope scope = new NodeScope(mailbox, board, stop, log);
-        ViewDriver snapshots = new ViewDriver(applier, runner, files, snapshotPolicy(space), scope);
-        driver.unnamed().followMembership(applier::isVoter);
-        OnlineBackups backups = new OnlineBackups(applier, runner, callbacks, stop, log, config.diskReserveBytes());
+    private LogThread logThread(NodeStore files, @Nullable NodeDatabase database) {
+        Runnable last = () -> ObserverIdCheck.replaceIfSuperseded(config, store, stop);
+        return new LogThread(files, database == null ? Runnable::run : database::afterClose, last, rounds, stop, log);
+    }
 
-        CheckContext context = new CheckContext(
-                config.self(),
-                machines,
-                snapshots,
-                (Disk) config.disk(),
-                files,
-                mailbox,
-                permits,
-                payloadLimit::forProposals,
-                board,
-                stop,
-                log);
-        ReplicaChecks replicas = replicaChecks(context, applier);
-        CheckRequests checks = new CheckRequests(context, replicas, callbacks);
-        ApplyThread applyThread = new ApplyThread(
-                applier,
-                runner,
-                new Completions(boot, inflight, callbacks, board),
-                new ReadRunner(reads, callbacks, machines.database(), scope),
-                snapshots,
-                board,
-                rounds,
-                stop,
-                driver,
-                replicas);
-        MountGate mounts = new MountGate(
+    private StateMachines stateMachines(NodeStore files, Requests requests, @Nullable NodeDatabase database) {
+        MountTable table = new MountTable(config.mounts(), driver.unnamed(), driver::onActive);
+        table.useDatabase(database == null ? MountedDatabase.NONE : database);
+        Consumer<Zxid> first = zxid -> mailbox.put(new NodeEffects.FirstWrite(zxid, Instant.now(), System.nanoTime()));
+        var runner = new StateMachineRunner(table, store, files.users(), log, first);
+        var views = new ViewDriver(applier, runner, files, snapshotPolicy(files.space()), scope);
+        var context = new CheckContext(
+                config.self(), table, views, config.disk(), files, permits, payloadLimit::forProposals, scope);
+        ReplicaChecks replicas = replicaChecks(context);
+        Callbacks callbacks = requests.callbacks();
+        var completions = new Completions(boot, requests.inflight(), callbacks, board);
+        var reads = new ReadRunner(requests.reads(), callbacks, table.database(), scope);
+        var apply = new ApplyThread(applier, runner, completions, reads, views, board, rounds, stop, driver, replicas);
+        store.exports().onDemand(apply::wake);
+        var backups = new OnlineBackups(applier, runner, callbacks, config.diskReserveBytes(), scope);
+        return new StateMachines(table, apply, views, backups, new CheckRequests(context, replicas, callbacks));
+    }
+
+    private MountGate gate(ApplyProgress progress) {
+        return new MountGate(
                 config.timeouts().followerTimeout(),
                 config.mounts(),
                 driver.control(),
                 driver.layouts(),
                 permits,
-                applyThread.progress().costs(),
+                progress.costs(),
                 driver::skipsMount,
                 board,
                 log);
-        LoadShedder shedder =
-                new LoadShedder(applyThread.progress()::backlog, applyThread.progress()::meanNanos, permits);
-        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, driver.control());
-        NodeEffects effects = new NodeEffects(
-                endpoint,
-                logThread,
-                applyThread,
-                inflight,
-                reads,
-                callbacks,
-                board,
-                exceptions,
-                shedder,
-                changes,
-                stop,
-                log);
-        firstWrites.effects(effects);
-        Peer peer = new Peer(
-                config.peerSettings(boot),
-                new DriverSettings(
-                        /* groupsCommits= */ true,
-                        applyThread::snapshotForEmptyPeer,
-                        applyThread.progress()::meanNanos,
-                        onDisk == null ? null : Databases.attach(onDisk, store, space, applyThread, logThread),
-                        config.disk() instanceof ScratchDisk),
-                onDisk == null ? recovered : recovered.withCommitted(onDisk.resumedAt()),
-                effects,
-                new SplittableRandom(new SecureRandom().nextLong()));
+    }
+
+    private Peer peer(NodeEffects effects, ApplyThread apply, DiskSpace space, @Nullable NodeDatabase database) {
+        LongSupplier keptBytes = () -> database == null || space.latest().low() ? 0 : database.keptLogBytes();
+        DriverSettings settings = new DriverSettings(
+                /* groupsCommits= */ true,
+                apply::snapshotForEmptyPeer,
+                apply.progress()::meanNanos,
+                database == null ? null : new DriverSettings.Database(store.logBytes(), keptBytes),
+                config.disk() instanceof ScratchDisk);
+        Recovered found = database == null ? recovered : recovered.withCommitted(database.resumedAt());
+        var random = new SplittableRandom(new SecureRandom().nextLong());
+        Peer peer = new Peer(config.peerSettings(boot), settings, found, effects, random);
         payloadLimit.configure(peer);
-        driver.attach(peer, endpoint, logThread);
         board.publish(peer.status().starting(), System.nanoTime());
-        UpgradeRequests upgrades = new UpgradeRequests(driver.control(), mailbox, callbacks);
-        Runnable closeOthers = () -> {
-            upgrades.close();
-            permits.close();
-            snapshots.jobs.close();
-            backups.close();
-            applyThread.close();
-            logThread.close();
-        };
-        ProtocolThread protocol = protocolThread(
-                peer,
-                mounts,
-                effects,
-                endpoint,
-                callbacks,
-                applyThread.progress(),
-                snapshots.exportProgress(),
-                checks,
-                closeOthers);
-        NodeThreads threads = new NodeThreads(
-                protocol,
-                logThread,
-                applyThread,
-                own,
-                callbacks,
-                snapshots.jobs,
-                backups,
-                machines.views(),
-                checks,
-                config.peerSettings(boot).timings().applyStall(),
-                stop,
-                log);
-        RequestAdmission admission = new RequestAdmission(
-                mailbox,
-                permits,
-                shedder,
-                stop,
-                exceptions,
-                space,
-                payloadLimit::forProposals,
-                threads::isApplicationThread,
-                config.waitForRoom(),
-                config.rejectEarly());
-        Node node = new Node(
-                config,
-                payloadLimit,
-                mailbox,
-                rounds,
-                admission,
-                permits,
-                board,
-                space,
-                stop,
-                exceptions,
-                threads,
-                store,
-                driver,
-                mounts,
-                mountEvents,
-                log.metrics(),
-                new NodeAdmin(board, changes, upgrades, backups, checks, admission, config.addresses(), endpoint));
+        return peer;
+    }
+
+    private void run(
+            Node node, NodeThreads threads, MountTable machines, @Nullable CallbackThread own, Runnable close) {
         List<MountTable.Machine> instances = machines.applicationMachines();
         try {
             startMounts(node);
@@ -403,7 +368,7 @@ public final class NodeStarter {
         } catch (Throwable t) {
             // For example, there is no memory for another thread.
             stop.close();
-            closeOthers.run();
+            close.run();
             if (own != null) {
                 own.close();
             }
@@ -417,20 +382,17 @@ public final class NodeStarter {
             throw new StartException("Cannot start the threads of " + board.nodeLabel() + ": " + t, t);
         }
         UsedInstances.register(instances, machines, log);
-        return node;
     }
 
     private SnapshotPolicy snapshotPolicy(DiskSpace space) {
-        return config.snapshotIntervalIsExact()
-                ? SnapshotPolicy.exactly(config.snapshotTransactions(), config.snapshotLogBytes())
-                : new SnapshotPolicy(
-                        config.snapshotTransactions(),
-                        config.snapshotLogBytes(),
-                        () -> space.latest().usableBytes() - space.resumeBytes(),
-                        board::isReplaying);
+        NodeConfig.Snapshots every = config.snapshots();
+        LongSupplier spareBytes = () -> space.latest().usableBytes() - space.resumeBytes();
+        return every.isExact()
+                ? SnapshotPolicy.exactly(every.transactions(), every.logBytes())
+                : new SnapshotPolicy(every.transactions(), every.logBytes(), spareBytes, board::isReplaying);
     }
 
-    private ReplicaChecks replicaChecks(CheckContext context, Applier applier) {
+    private ReplicaChecks replicaChecks(CheckContext context) {
         return new ReplicaChecks(
                 context,
                 new StateRepair(context, transfer, applier),
@@ -439,8 +401,8 @@ public final class NodeStarter {
                     return own != null && own.boot().equals(boot);
                 },
                 driver.control()::standingOf,
-                config.snapshotTransactions(),
-                config.snapshotLogBytes());
+                config.snapshots().transactions(),
+                config.snapshots().logBytes());
     }
 
     private ProtocolThread protocolThread(
@@ -448,35 +410,37 @@ public final class NodeStarter {
             MountGate mounts,
             NodeEffects effects,
             Endpoint endpoint,
-            Callbacks callbacks,
-            ApplyProgress progress,
-            ApplyProgress exportProgress,
-            CheckRequests checks,
+            Requests parts,
+            StateMachines machines,
             Runnable closeOthers) {
         PeerSettings.Timings timings = config.peerSettings(boot).timings();
         Duration heartbeat = config.timeouts().heartbeat();
         StallChecks stalls = new StallChecks(
-                progress, exportProgress, timings.applyStall(), timings.diskStall(), heartbeat, log::warnRateLimited);
+                machines.apply().progress(),
+                machines.views().exportProgress(),
+                timings.applyStall(),
+                timings.diskStall(),
+                heartbeat,
+                log::warnRateLimited);
         MembershipLog membership = new MembershipLog(config, endpoint, log);
         Consumer<PeerStatus> onStatus = next -> {
             driver.control().afterRound(next);
-            checks.advance(next, System.nanoTime());
+            machines.checks().advance(next, System.nanoTime());
             membership.update(board.peer(), next);
             clusterIdWatch.update(peer, next, endpoint);
             payloadLimit.update(peer, next, System.nanoTime());
         };
-        StatusPublisher status =
-                new StatusPublisher(peer, effects, board, stalls, onStatus, callbacks, mountEvents, log);
-        OpenRequests requests = new OpenRequests(inflight, reads, effects);
-        ShutdownSequence shutdown = new ShutdownSequence(
-                peer, mailbox, requests, effects, status, driver.active(), endpoint, closeOthers, stop, log);
+        var status = new StatusPublisher(peer, effects, stalls, onStatus, parts.callbacks(), mountEvents, scope);
+        OpenRequests requests = new OpenRequests(parts.inflight(), parts.reads(), effects);
+        ShutdownSequence shutdown =
+                new ShutdownSequence(peer, requests, effects, status, driver.active(), endpoint, closeOthers, scope);
         return new ProtocolThread(
                 peer, driver.control(), rounds, requests, mounts, effects, status, shutdown, stop, heartbeat.toNanos());
     }
 
     private void startMounts(Node node) {
         for (MountSpec mount : config.mounts()) {
-            MountHost host = new NodeMountHost(mount, node, config, driver, board, stop);
+            MountHost host = new NodeMountHost(mount, node, config, driver, scope);
             mount.attach().accept(host);
             mount.listener().onStart(host);
         }
@@ -535,31 +499,6 @@ public final class NodeStarter {
             store.close();
         } catch (Exception e) {
             because.addSuppressed(e);
-        }
-    }
-
-    /** Forwards each epoch's first transaction from the apply thread to the effects, which are created later. */
-    private static final class FirstWrites {
-        private final Mailbox<Input> mailbox;
-        private volatile @Nullable NodeEffects effects;
-
-        FirstWrites(Mailbox<Input> mailbox) {
-            this.mailbox = mailbox;
-        }
-
-        void effects(NodeEffects effects) {
-            this.effects = effects;
-        }
-
-        void applied(Zxid zxid) {
-            long nanos = System.nanoTime();
-            mailbox.put(peer -> {
-                NodeEffects target = effects;
-                // Transactions of older epochs are only catch-up.
-                if (target != null && peer.status().epoch() == zxid.epoch()) {
-                    target.recordFirstWrite(zxid, nanos);
-                }
-            });
         }
     }
 }

@@ -1,14 +1,10 @@
 package io.zab.runtime;
 
 import io.zab.runtime.apply.ApplyThread;
-import io.zab.runtime.apply.ViewJobs;
-import io.zab.runtime.backup.OnlineBackups;
-import io.zab.runtime.compare.CheckRequests;
 import io.zab.runtime.log.LogThread;
-import io.zab.runtime.mount.OpenViews;
-import io.zab.runtime.request.CallbackStages;
 import io.zab.runtime.request.CallbackThread;
 import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.StopSignal;
@@ -35,32 +31,27 @@ final class NodeThreads {
     private final Thread log;
     private final Thread apply;
     private final Thread watchdog;
-    private final ApplyThread applyThread;
+    private final StateMachines machines;
     private final @Nullable Thread callback;
     private final @Nullable CallbackThread callbackThread;
     private final Callbacks callbacks;
-    private final ViewJobs snapshots;
-    private final OnlineBackups backups;
-    private final OpenViews views;
-    private final CheckRequests checks;
     private final NodeLog nodeLog;
 
     NodeThreads(
             ProtocolThread protocol,
             LogThread log,
-            ApplyThread apply,
-            @Nullable CallbackThread callbackThread,
-            Callbacks callbacks,
-            ViewJobs snapshots,
-            OnlineBackups backups,
-            OpenViews views,
-            CheckRequests checks,
+            StateMachines machines,
+            Requests requests,
             Duration stallLimit,
-            StopSignal stop,
-            NodeLog nodeLog) {
+            NodeScope scope) {
+        this.machines = machines;
+        this.callbackThread = requests.thread();
+        this.callbacks = requests.callbacks();
+        this.nodeLog = scope.log();
+        StopSignal stop = scope.stop();
         this.protocol = Threads.daemon(nodeLog.threadName("protocol"), protocol);
         this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
-        this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(apply, stop));
+        this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(machines.apply(), stop));
         this.watchdog =
                 Threads.daemon(nodeLog.threadName("watchdog"), () -> watchCalls(this.protocol, stallLimit, nodeLog));
         this.callback = callbackThread == null ? null : Threads.daemon(nodeLog.threadName("callback"), callbackThread);
@@ -70,18 +61,10 @@ final class NodeThreads {
                 callbacks.switchToFallback();
             });
         }
-        this.applyThread = apply;
-        this.callbackThread = callbackThread;
-        this.callbacks = callbacks;
-        this.snapshots = snapshots;
-        this.backups = backups;
-        this.views = views;
-        this.checks = checks;
-        this.nodeLog = nodeLog;
     }
 
     ApplyThread applyThread() {
-        return applyThread;
+        return machines.apply();
     }
 
     private static void run(Runnable body, StopSignal stop) {
@@ -104,10 +87,6 @@ final class NodeThreads {
         } catch (OutOfMemoryError threadLimit) {
             // The node already runs, and only loses some warnings.
         }
-    }
-
-    CallbackStages stages() {
-        return callbacks.stages();
     }
 
     /** Whether the current thread is running the state machine or a callback. */
@@ -140,10 +119,7 @@ final class NodeThreads {
         }
         await(log, end, end, left);
         await(apply, interruptAt, end, left);
-        snapshots.threads().forEach(snapshot -> await(snapshot, interruptAt, end, left));
-        backups.threads().forEach(backup -> await(backup, interruptAt, end, left));
-        views.threads().forEach(release -> await(release, interruptAt, end, left));
-        checks.threads().forEach(check -> await(check, interruptAt, end, left));
+        machines.threads().forEach(thread -> await(thread, interruptAt, end, left));
         // All callbacks have been posted by now, unless the state machine is hanging.
         if (callbacks.isCurrent()) {
             RuntimeMark.CLOSED_BY_A_CALLBACK.hit();

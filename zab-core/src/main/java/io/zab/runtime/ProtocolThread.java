@@ -92,6 +92,8 @@ final class ProtocolThread implements Runnable {
         for (Input input : inputs) {
             if (input instanceof PendingProposal request) {
                 mounts.submit(request, peer);
+            } else if (input instanceof NodeEffects.FirstWrite first) {
+                effects.onFirstWrite(first, peer.status().epoch());
             } else {
                 input.deliverTo(peer);
             }

@@ -2,9 +2,8 @@ package io.zab.runtime;
 
 import io.zab.Reason;
 import io.zab.protocol.Peer;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
-import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Endpoint;
 import java.util.ArrayList;
@@ -17,51 +16,45 @@ import java.util.List;
 final class ShutdownSequence {
 
     private final Peer peer;
-    private final Mailbox<Input> mailbox;
+    private final NodeScope scope;
     private final OpenRequests requests;
     private final NodeEffects effects;
     private final StatusPublisher status;
     private final ActiveMounts mounts;
     private final Endpoint endpoint;
     private final Runnable closeOthers;
-    private final StopSignal stop;
-    private final NodeLog log;
 
     ShutdownSequence(
             Peer peer,
-            Mailbox<Input> mailbox,
             OpenRequests requests,
             NodeEffects effects,
             StatusPublisher status,
             ActiveMounts mounts,
             Endpoint endpoint,
             Runnable closeOthers,
-            StopSignal stop,
-            NodeLog log) {
+            NodeScope scope) {
+        this.scope = scope;
         this.peer = peer;
-        this.mailbox = mailbox;
         this.requests = requests;
         this.effects = effects;
         this.status = status;
         this.mounts = mounts;
         this.endpoint = endpoint;
         this.closeOthers = closeOthers;
-        this.stop = stop;
-        this.log = log;
     }
 
     void run() {
-        stop.onThreadExit();
-        StopSignal.Stop request = stop.get();
+        scope.stop().onThreadExit();
+        StopSignal.Stop request = scope.stop().get();
         Reason reason = request == null ? Reason.CLOSED : request.reason();
-        Throwable failure = stop.failure();
+        Throwable failure = scope.stop().failure();
         if (failure != null) {
             status.publishFailure(failure);
         }
         List<Input> late = new ArrayList<>();
         attempt("drain the mailbox", () -> {
-            mailbox.close();
-            late.addAll(mailbox.poll());
+            scope.mailbox().close();
+            late.addAll(scope.mailbox().poll());
         });
         attempt("end the role", () -> peer.close(reason));
         attempt("settle requests", () -> requests.settleAtShutdown(late));
@@ -84,7 +77,7 @@ final class ShutdownSequence {
             action.run();
         } catch (Throwable t) {
             try {
-                log.warn("could not " + what + " during shutdown", t);
+                scope.log().warn("could not " + what + " during shutdown", t);
             } catch (Throwable loggingFailure) {
                 // Out of memory while logging. Continue with the next step.
             }

@@ -8,9 +8,8 @@ import io.zab.protocol.control.Standing;
 import io.zab.runtime.apply.StallChecks;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.ProgressLog;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.NodeLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,14 +26,13 @@ final class StatusPublisher {
 
     private final Peer peer;
     private final NodeEffects effects;
-    private final StatusBoard board;
+    private final NodeScope scope;
     private final StallChecks stalls;
     /** Receives each status before the board does. */
     private final Consumer<PeerStatus> onStatus;
 
     private final Callbacks callbacks;
     private final MountEvents mountEvents;
-    private final NodeLog log;
     private final ProgressLog progressLog;
 
     private PeerStatus withoutStanding;
@@ -46,23 +44,21 @@ final class StatusPublisher {
     StatusPublisher(
             Peer peer,
             NodeEffects effects,
-            StatusBoard board,
             StallChecks stalls,
             Consumer<PeerStatus> onStatus,
             Callbacks callbacks,
             MountEvents mountEvents,
-            NodeLog log) {
+            NodeScope scope) {
+        this.scope = scope;
         this.peer = peer;
         this.effects = effects;
-        this.board = board;
-        this.withoutStanding = board.peer();
+        this.withoutStanding = scope.board().peer();
         this.stalls = stalls;
         this.onStatus = onStatus;
         this.callbacks = callbacks;
         this.mountEvents = mountEvents;
-        this.log = log;
-        this.progressLog =
-                new ProgressLog(() -> String.valueOf(board.notReadyReason()), peer::describeTransfers, log::info);
+        this.progressLog = new ProgressLog(
+                () -> String.valueOf(scope.board().notReadyReason()), peer::describeTransfers, scope.log()::info);
     }
 
     /** Publishes the first status of a peer that was started at {@code now}. */
@@ -75,7 +71,7 @@ final class StatusPublisher {
     /** Tells the peer how long its state machine has been stalled. */
     void measureApplyStall(long now) {
         // A suspended node avoids the leadership like one that is stalled for good.
-        peer.applyStalled(board.suspendedReason() == null ? stalls.measure(now) : Long.MAX_VALUE);
+        peer.applyStalled(scope.board().suspendedReason() == null ? stalls.measure(now) : Long.MAX_VALUE);
     }
 
     /**
@@ -89,8 +85,10 @@ final class StatusPublisher {
             statusNanos = now;
             stalls.checkCallbacks(callbacks, now);
             publish(stalls.check(peer.status(), now), now);
-            board.replicas().update(peer, board.peer(), board.isObserver(), now);
-            log.metrics().checkStalls(stalls.isDiskStalled(), stalls.isStateMachineStalled());
+            scope.board()
+                    .replicas()
+                    .update(peer, scope.board().peer(), scope.board().isObserver(), now);
+            scope.log().metrics().checkStalls(stalls.isDiskStalled(), stalls.isStateMachineStalled());
         }
     }
 
@@ -100,11 +98,11 @@ final class StatusPublisher {
     }
 
     Standing standing() {
-        return board.standing();
+        return scope.board().standing();
     }
 
     void publishFailure(Throwable failure) {
-        board.publishFailure(failure);
+        scope.board().publishFailure(failure);
     }
 
     /** Publishes the status of the closed peer. */
@@ -120,23 +118,23 @@ final class StatusPublisher {
     void notifyListeners(Consumer<NodeListener> event) {
         mountEvents.publish(event);
         callbacks.notifyListener(event);
-        event.accept(log.metrics());
+        event.accept(scope.log().metrics());
     }
 
     private void publish(PeerStatus status, long now) {
         onStatus.accept(status);
         boolean observed =
                 status.role() == Role.LEADING && !status.members().observers().isEmpty();
-        board.publishObservers(observed ? peer.observers() : List.of(), now);
-        board.publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
+        scope.board().publishObservers(observed ? peer.observers() : List.of(), now);
+        scope.board().publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
         withoutStanding = status;
         publishAndNotify(withStanding(status), now);
-        progressLog.update(board.peer().ready(), unreadyNanos, now);
+        progressLog.update(scope.board().peer().ready(), unreadyNanos, now);
     }
 
     private PeerStatus withStanding(PeerStatus status) {
-        Standing standing = board.standing();
-        String suspended = board.suspendedReason();
+        Standing standing = scope.board().standing();
+        String suspended = scope.board().suspendedReason();
         if (suspended != null) {
             return status.unready(
                     status.notReadyReason() == null ? suspended : suspended + "; " + status.notReadyReason());
@@ -147,13 +145,13 @@ final class StatusPublisher {
     /** Publishes the status, then notifies the listener, reporting what ended before what began. */
     private void publishAndNotify(PeerStatus status, long now) {
         boolean ready = status.ready();
-        boolean turned = board.peer().ready() != ready;
+        boolean turned = scope.board().peer().ready() != ready;
         if (turned && ready) {
-            log.logReady(status, (now - unreadyNanos) / 1_000_000);
+            scope.log().logReady(status, (now - unreadyNanos) / 1_000_000);
         }
-        PeerStatus before = board.peer();
-        board.publish(status, now);
-        log.metrics().checkPeers(before.peers(), status.peers());
+        PeerStatus before = scope.board().peer();
+        scope.board().publish(status, now);
+        scope.log().metrics().checkPeers(before.peers(), status.peers());
         // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
         long leads = status.role() == Role.LEADING && (ready || status.epoch() == ledEpoch) ? status.epoch() : 0;
         boolean led = ledEpoch != 0;
@@ -176,6 +174,6 @@ final class StatusPublisher {
     }
 
     public long leaderSilenceMaxNanos() {
-        return board.leaderSilenceMaxNanos();
+        return scope.board().leaderSilenceMaxNanos();
     }
 }

@@ -108,7 +108,7 @@ final class Stores {
     }
 
     static DataDirectoryException notAnObservers(NodeConfig config) {
-        return new DataDirectoryException(((Disk) config.disk()).describe() + " belongs to peer " + config.self()
+        return new DataDirectoryException(config.disk().describe() + " belongs to peer " + config.self()
                 + ", but this node is an observer that chooses its own id. Give it an empty directory, or set id("
                 + config.self() + ")");
     }
@@ -137,7 +137,7 @@ final class Stores {
     }
 
     private static <T> T use(NodeConfig config, DiskAction<T> action) {
-        Disk disk = (Disk) config.disk();
+        Disk disk = config.disk();
         try {
             return action.run(disk);
         } catch (ClosedByInterruptException e) {

@@ -13,11 +13,9 @@ import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.control.Control;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.Nanos;
-import io.zab.runtime.support.StopSignal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -37,17 +35,13 @@ final class VoterChanges {
     private final AtomicInteger count = new AtomicInteger();
     private final Set<PendingChange> pending = new LinkedHashSet<>();
     private final List<Runnable> completions = new ArrayList<>();
-    private final Mailbox<Input> mailbox;
-    private final StatusBoard board;
+    private final NodeScope scope;
     private final Callbacks callbacks;
-    private final StopSignal stop;
     private final Control control;
 
-    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop, Control control) {
-        this.mailbox = mailbox;
-        this.board = board;
+    VoterChanges(Callbacks callbacks, Control control, NodeScope scope) {
+        this.scope = scope;
         this.callbacks = callbacks;
-        this.stop = stop;
         this.control = control;
     }
 
@@ -64,7 +58,7 @@ final class VoterChanges {
         }
         PendingChange request =
                 new PendingChange(change, Nanos.until(deadline), this, new ZabFuture<>(callbacks.stages()));
-        if (!mailbox.put(request)) {
+        if (!scope.mailbox().put(request)) {
             count.decrementAndGet();
             return ZabFuture.failed(new NodeClosedException(unchanged(describeEnd())));
         }
@@ -118,15 +112,16 @@ final class VoterChanges {
 
     private ZabException exception(ChangeOutcome outcome) {
         if (outcome instanceof ChangeOutcome.NotApplied refused) {
-            return stop.get() == null ? refusal(refused) : new NodeClosedException(unchanged(describeEnd()));
+            return scope.stop().get() == null ? refusal(refused) : new NodeClosedException(unchanged(describeEnd()));
         }
-        return new OutcomeUnknownException("Outcome unknown: the voters of " + board.clusterLabel()
-                + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
-                + ". Keep all old and new voters running and repeat the request, which is safe");
+        return new OutcomeUnknownException(
+                "Outcome unknown: the voters of " + scope.board().clusterLabel()
+                        + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
+                        + ". Keep all old and new voters running and repeat the request, which is safe");
     }
 
     private NotAppliedException refusal(ChangeOutcome.NotApplied refused) {
-        String notReady = board.notReadyReason();
+        String notReady = scope.board().notReadyReason();
         String message = unchanged(refused.reason()) + (notReady == null ? "" : ". The node is not ready: " + notReady);
         return refused.redirect() == ChangeOutcome.Redirect.NONE
                 ? new NotAppliedException(message)
@@ -134,10 +129,11 @@ final class VoterChanges {
     }
 
     private String unchanged(String reason) {
-        return "The voters of " + board.clusterLabel() + " were not changed: " + board.nameSettings(reason);
+        return "The voters of " + scope.board().clusterLabel() + " were not changed: "
+                + scope.board().nameSettings(reason);
     }
 
     private String describeEnd() {
-        return RequestExceptions.describeEnd(stop.describeFailure());
+        return RequestExceptions.describeEnd(scope.stop().describeFailure());
     }
 }

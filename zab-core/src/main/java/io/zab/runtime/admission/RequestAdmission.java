@@ -12,11 +12,10 @@ import io.zab.runtime.request.PendingOperation;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.DiskMeasurement;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.RuntimeMark;
-import io.zab.runtime.support.StopSignal;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -33,10 +32,9 @@ public final class RequestAdmission {
 
     private static final String LOWER_LIMIT = ", but less while writers keep the node saturated";
 
-    private final Mailbox<Input> mailbox;
+    private final NodeScope scope;
     private final Permits permits;
     private final LoadShedder shedder;
-    private final StopSignal stop;
     private final RequestExceptions exceptions;
     private final DiskSpace space;
     private final IntSupplier payloadBytesMax;
@@ -47,20 +45,18 @@ public final class RequestAdmission {
 
     /** {@code onApplicationThread} returns whether the caller is the apply thread or runs a callback. */
     public RequestAdmission(
-            Mailbox<Input> mailbox,
             Permits permits,
             LoadShedder shedder,
-            StopSignal stop,
             RequestExceptions exceptions,
             DiskSpace space,
             IntSupplier payloadBytesMax,
             BooleanSupplier onApplicationThread,
             boolean waitForRoom,
-            boolean rejectEarly) {
-        this.mailbox = mailbox;
+            boolean rejectEarly,
+            NodeScope scope) {
+        this.scope = scope;
         this.permits = permits;
         this.shedder = shedder;
-        this.stop = stop;
         this.exceptions = exceptions;
         this.space = space;
         this.payloadBytesMax = payloadBytesMax;
@@ -80,7 +76,7 @@ public final class RequestAdmission {
     }
 
     private boolean isClosed() {
-        return closed || stop.get() != null;
+        return closed || scope.stop().get() != null;
     }
 
     /** Admits a proposal, or returns a failed future. */
@@ -103,7 +99,7 @@ public final class RequestAdmission {
     public <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admit(
             A operation, String prefix) {
         if (isClosed()) {
-            return failed(exceptions.closed(prefix, stop.describeFailure()));
+            return failed(exceptions.closed(prefix, scope.stop().describeFailure()));
         }
         ZabException suspended = exceptions.suspended(prefix);
         if (suspended != null) {
@@ -158,8 +154,9 @@ public final class RequestAdmission {
 
     private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> enqueue(
             A operation, String prefix) {
-        boolean queued =
-                operation.lane() == Lane.BUFFERED ? mailbox.putWithoutWaking(operation) : mailbox.put(operation);
+        boolean queued = operation.lane() == Lane.BUFFERED
+                ? scope.mailbox().putWithoutWaking(operation)
+                : scope.mailbox().put(operation);
         if (queued) {
             return operation.future();
         }
@@ -171,7 +168,7 @@ public final class RequestAdmission {
             }
             permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
         }
-        return failed(exceptions.closed(prefix, stop.describeFailure()));
+        return failed(exceptions.closed(prefix, scope.stop().describeFailure()));
     }
 
     /** Returns null once a permit is taken, or the exception to fail with. */
@@ -219,7 +216,7 @@ public final class RequestAdmission {
                     prefix, operation.isLocal(), "; the thread was interrupted while waiting for capacity");
         }
         return isClosed()
-                ? exceptions.closed(prefix, stop.describeFailure())
+                ? exceptions.closed(prefix, scope.stop().describeFailure())
                 : exceptions.overloaded(
                         prefix,
                         operation.isLocal(),

@@ -16,9 +16,8 @@ import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
-import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,8 +45,7 @@ public final class OnlineBackups {
     private final Applier applier;
     private final StateMachineRunner runner;
     private final Callbacks callbacks;
-    private final StopSignal stop;
-    private final NodeLog log;
+    private final NodeScope scope;
     private final long reserveBytes;
 
     // Guarded by this.
@@ -55,17 +53,11 @@ public final class OnlineBackups {
     private boolean closed;
 
     public OnlineBackups(
-            Applier applier,
-            StateMachineRunner runner,
-            Callbacks callbacks,
-            StopSignal stop,
-            NodeLog log,
-            long reserveBytes) {
+            Applier applier, StateMachineRunner runner, Callbacks callbacks, long reserveBytes, NodeScope scope) {
+        this.scope = scope;
         this.applier = applier;
         this.runner = runner;
         this.callbacks = callbacks;
-        this.stop = stop;
-        this.log = log;
         this.reserveBytes = reserveBytes;
     }
 
@@ -73,7 +65,7 @@ public final class OnlineBackups {
         jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
         ZabException refusal = refusal(deadline);
         if (refusal != null) {
-            log.metrics().beginBackup().end(refusal);
+            scope.log().metrics().beginBackup().end(refusal);
             return ZabFuture.failed(refusal);
         }
         long until = Nanos.until(deadline);
@@ -88,7 +80,7 @@ public final class OnlineBackups {
                                 null, reached -> capture(views), deadline, until, callbacks.stages()),
                         NOT_WRITTEN),
                 callbacks,
-                log);
+                scope.log());
         jobs.add(job);
         job.start();
         return job.future();
@@ -121,13 +113,14 @@ public final class OnlineBackups {
             return new View(header, runner.snapshotFormat(), runner.snapshot(header.zxid(), views));
         } catch (StateMachineFailure e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            stop.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause);
+            scope.stop().stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause);
             throw new NodeClosedException(NOT_WRITTEN + e.getMessage());
         }
     }
 
     private NodeClosedException closedException() {
-        return new NodeClosedException(NOT_WRITTEN + RequestExceptions.describeEnd(stop.describeFailure()));
+        return new NodeClosedException(
+                NOT_WRITTEN + RequestExceptions.describeEnd(scope.stop().describeFailure()));
     }
 
     /** Fails the running backups and rejects new ones. */

@@ -11,12 +11,8 @@ import io.zab.runtime.apply.ViewDriver;
 import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.request.PendingProposal;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
-import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.StopSignal;
 import io.zab.storage.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +27,9 @@ public record CheckContext(
         ViewDriver views,
         Disk disk,
         NodeStore files,
-        Mailbox<Input> mailbox,
         Permits permits,
         IntSupplier payloadBytesMax,
-        StatusBoard board,
-        StopSignal stop,
-        NodeLog log) {
+        NodeScope scope) {
 
     private static final Duration RECORD_DEADLINE = Duration.ofSeconds(10);
     private static final int DIGEST_BYTES_MIN = 54;
@@ -51,7 +44,7 @@ public record CheckContext(
             return ZabFuture.failed(new NotAppliedException("the payload limit must be at least 128 bytes"));
         }
         if (permits.tryTakeControl(0)) {
-            if (mailbox.put(proposal)) {
+            if (scope.mailbox().put(proposal)) {
                 return proposal.future();
             }
             permits.releaseControl(1);
@@ -72,7 +65,7 @@ public record CheckContext(
     }
 
     void requireRunning() throws IOException {
-        if (stop.get() != null) {
+        if (scope.stop().get() != null) {
             throw new IOException("the node has stopped");
         }
     }

@@ -14,6 +14,7 @@ import io.zab.protocol.control.CheckRecord;
 import io.zab.protocol.control.ReplicaControl;
 import io.zab.protocol.control.Standing;
 import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.Threads;
 import java.io.IOException;
@@ -40,6 +41,7 @@ public final class CheckRequests {
     private static final Duration AUTOMATIC_DEADLINE = Duration.ofMinutes(2);
 
     private final CheckContext context;
+    private final NodeScope scope;
     private final ReplicaControl checks;
     private final Callbacks callbacks;
     private final List<Thread> threads = new ArrayList<>();
@@ -47,6 +49,7 @@ public final class CheckRequests {
 
     public CheckRequests(CheckContext context, ReplicaChecks checks, Callbacks callbacks) {
         this.context = context;
+        this.scope = context.scope();
         this.checks = checks.control();
         this.callbacks = callbacks;
     }
@@ -154,7 +157,7 @@ public final class CheckRequests {
         for (long pauseMillis = 50; ; pauseMillis = Math.min(2 * pauseMillis, 1000)) {
             Zxid prepare = propose(new CheckRecord.Prepare(atStart), until);
             long silentAt = System.nanoTime() + ReplicaControl.SILENCE_NANOS;
-            Set<PeerId> expected = checks.connected(context.board().peer());
+            Set<PeerId> expected = checks.connected(scope.board().peer());
             expected.addAll(required);
             await(
                     () -> checks.repliesTo(prepare).keySet().containsAll(expected) || System.nanoTime() - silentAt >= 0,
@@ -183,7 +186,7 @@ public final class CheckRequests {
     }
 
     private boolean isMajorityIdle(Map<PeerId, Boolean> busy) {
-        Set<PeerId> voters = context.board().peer().members().voters();
+        Set<PeerId> voters = scope.board().peer().members().voters();
         return voters.stream().filter(voter -> !busy.getOrDefault(voter, true)).count() > voters.size() / 2;
     }
 
@@ -206,7 +209,7 @@ public final class CheckRequests {
     }
 
     private <T> CompletableFuture<T> start(String prefix, Callable<T> request) {
-        if (context.stop().get() != null) {
+        if (scope.stop().get() != null) {
             return ZabFuture.failed(new NodeClosedException(prefix + "the node has stopped"));
         }
         ZabFuture<T> future = new ZabFuture<>(callbacks.stages());
@@ -230,7 +233,7 @@ public final class CheckRequests {
         if (threads.size() >= RUNNING_MAX) {
             return false;
         }
-        Thread thread = Threads.daemon(context.log().threadName("compare"), task);
+        Thread thread = Threads.daemon(scope.log().threadName("compare"), task);
         try {
             thread.start();
         } catch (OutOfMemoryError noThread) {

@@ -9,6 +9,7 @@ import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.apply.ViewJobs;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.mount.MountedDatabase;
+import io.zab.runtime.status.NodeScope;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Takes the views of a node's state machines on the apply thread, for hashing on another. No failure stops the node. */
 final class Digester {
     private final CheckContext context;
+    private final NodeScope scope;
     private final Map<Integer, Long> emptyHashes = new ConcurrentHashMap<>();
 
     /** The mounts whose state machines define their digests. */
@@ -30,6 +32,7 @@ final class Digester {
 
     Digester(CheckContext context) {
         this.context = context;
+        this.scope = context.scope();
     }
 
     /** Hashes the own digests of the empty states. They reveal most changes of a digest whose version was not raised. */
@@ -103,8 +106,8 @@ final class Digester {
         try {
             return step.call();
         } catch (Throwable t) {
-            if (context.stop().get() == null && !job.isCancelled()) {
-                context.log()
+            if (scope.stop().get() == null && !job.isCancelled()) {
+                scope.log()
                         .warn(
                                 "the digest of "
                                         + context.machines()

@@ -17,6 +17,7 @@ import io.zab.protocol.control.Standing;
 import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.ViewJobs;
+import io.zab.runtime.status.NodeScope;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -32,6 +33,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     private record Received(PeerId from, CheckRecord record) {}
 
     private final CheckContext context;
+    private final NodeScope scope;
     private final Digester digester;
     private final StateRepair repair;
     private final long everyTransactions;
@@ -62,6 +64,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             long everyTransactions,
             long everyBytes) {
         this.context = context;
+        this.scope = context.scope();
         this.digester = new Digester(context);
         this.repair = repair;
         this.registered = registered;
@@ -154,7 +157,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     private PeerMembers members() {
-        return context.board().peer().members();
+        return scope.board().peer().members();
     }
 
     // ---- Effects
@@ -196,7 +199,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     public void startCheckEnded() {
         publishService();
         if (control.standing() == Standing.DISPUTED) {
-            context.log().warn("not serving: " + context.board().suspendedReason(), null);
+            scope.log().warn("not serving: " + scope.board().suspendedReason(), null);
         }
     }
 
@@ -210,7 +213,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             try {
                 RepairFiles.writeAgreements(context.disk(), agreements);
             } catch (IOException e) {
-                context.log().warn("the position at which the replicas agreed could not be stored. Check the disk", e);
+                scope.log().warn("the position at which the replicas agreed could not be stored. Check the disk", e);
             } finally {
                 context.files().users().leave();
             }
@@ -221,11 +224,8 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     public void suspend(ReplicaComparison evidence) {
         publishService();
         deferred.add(() -> {
-            context.log()
-                    .fatal(
-                            "stopped serving: " + evidence + "; "
-                                    + context.board().suspendedReason(),
-                            null);
+            scope.log()
+                    .fatal("stopped serving: " + evidence + "; " + scope.board().suspendedReason(), null);
             storeMarker(evidence.toString());
             context.machines().database().dropExport();
         });
@@ -235,7 +235,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     public void resume(ReplicaComparison evidence) {
         publishService();
         deferred.add(() -> {
-            context.log().info("serving again: " + evidence);
+            scope.log().info("serving again: " + evidence);
             storeMarker("");
         });
     }
@@ -269,7 +269,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         synchronized (control) {
             PeerId from = source;
             Standing standing = control.standing();
-            context.board()
+            scope.board()
                     .publishStanding(
                             standing,
                             from == null ? explain(standing) : "the node is copying the state of node " + from);
@@ -297,7 +297,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
                 RepairFiles.unmark(context.disk());
             }
         } catch (IOException e) {
-            context.log().warn("the file " + RepairFiles.MARKER + " could not be updated. Check the disk", e);
+            scope.log().warn("the file " + RepairFiles.MARKER + " could not be updated. Check the disk", e);
         } finally {
             context.files().users().leave();
         }
@@ -309,10 +309,10 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         boolean differed = before != null && !before.differences().isEmpty();
         if (result.differences().isEmpty()) {
             if (differed) {
-                context.log().info("replicas compared: " + result);
+                scope.log().info("replicas compared: " + result);
             }
         } else if (before == null || !before.differences().equals(result.differences())) {
-            context.log()
+            scope.log()
                     .warn(
                             "replicas differ: " + result
                                     + ". Check that apply and the digest are deterministic and the same on all nodes, then repair the wrong ones",

@@ -16,6 +16,7 @@ import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.runtime.status.NodeScope;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import io.zab.storage.RepairFiles;
@@ -40,6 +41,7 @@ public final class StateRepair {
     private static final long POLL_NANOS = 100_000_000;
 
     private final CheckContext context;
+    private final NodeScope scope;
     private final StateTransfer transfer;
     private final Applier applier;
     private final Store store;
@@ -47,6 +49,7 @@ public final class StateRepair {
 
     public StateRepair(CheckContext context, StateTransfer transfer, Applier applier) {
         this.context = context;
+        this.scope = context.scope();
         this.transfer = transfer;
         this.applier = applier;
         this.store = context.files().store();
@@ -94,27 +97,27 @@ public final class StateRepair {
             try {
                 kept = replace(request, header);
             } catch (IOException | ExecutionException e) {
-                context.log().warn("the repair from node " + request.source() + " failed; the state is unchanged", e);
+                scope.log().warn("the repair from node " + request.source() + " failed; the state is unchanged", e);
                 store.discardSnapshot(header.zxid());
                 return describe(e);
             }
-            context.mailbox().put(peer -> peer.snapshotWritten(header.zxid()));
+            scope.mailbox().put(peer -> peer.snapshotWritten(header.zxid()));
             // This waits only for the node's own disk, whose stalls are monitored.
             while (store.durableSnapshot().isBefore(header.zxid())) {
                 context.requireRunning();
                 Thread.sleep(10);
             }
             context.machines().database().endRepair();
-            context.log()
+            scope.log()
                     .info("repaired from node " + request.source() + " at " + header.zxid()
                             + ". The earlier state is in " + kept);
             return "";
         } catch (IOException | InterruptedException e) {
-            context.stop().stop(Reason.STORAGE_FAILED, "the snapshot of a repair could not be stored: " + e, e);
+            scope.stop().stop(Reason.STORAGE_FAILED, "the snapshot of a repair could not be stored: " + e, e);
             return describe(e);
         } finally {
             context.files().users().leave();
-            context.board().publishProgress("");
+            scope.board().publishProgress("");
         }
     }
 
@@ -132,7 +135,7 @@ public final class StateRepair {
                         for (byte[] chunk = channel.next(); chunk != null; chunk = channel.next()) {
                             out.write(chunk);
                             bytes += chunk.length;
-                            context.board().publishProgress((bytes >> 20) + " MiB so far");
+                            scope.board().publishProgress((bytes >> 20) + " MiB so far");
                         }
                     },
                     file,
@@ -143,10 +146,10 @@ public final class StateRepair {
         String kept = keep(header, ownFormat, cancel);
         endViews(cancel);
         MountedDatabase database = context.machines().database();
-        Consumer<String> warnings = text -> context.log().warn(text, null);
+        Consumer<String> warnings = text -> scope.log().warn(text, null);
         database.beginRepair();
         try {
-            SnapshotRestore copy = new SnapshotRestore(position, context.board()::publishProgress, warnings);
+            SnapshotRestore copy = new SnapshotRestore(position, scope.board()::publishProgress, warnings);
             restore(
                     copy,
                     context.machines()::restore,

@@ -3,10 +3,7 @@ package io.zab.runtime.log;
 import io.zab.Role;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.status.DiskMeasurement;
-import io.zab.runtime.status.StatusBoard;
-import io.zab.runtime.support.Input;
-import io.zab.runtime.support.Mailbox;
-import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.Store;
 import java.io.IOException;
@@ -24,9 +21,7 @@ public final class DiskSpace {
 
     private final Store store;
     private final long reserveBytes;
-    private final StatusBoard board;
-    private final Mailbox<Input> protocol;
-    private final NodeLog log;
+    private final NodeScope scope;
     private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false);
 
     /** Set when a snapshot did not fit. That can happen between two measurements. */
@@ -35,12 +30,10 @@ public final class DiskSpace {
     /** Confined to the log thread. */
     private boolean transferRequested;
 
-    public DiskSpace(Store store, long reserveBytes, StatusBoard board, Mailbox<Input> protocol, NodeLog log) {
+    public DiskSpace(Store store, long reserveBytes, NodeScope scope) {
+        this.scope = scope;
         this.store = store;
         this.reserveBytes = reserveBytes;
-        this.board = board;
-        this.protocol = protocol;
-        this.log = log;
     }
 
     public DiskMeasurement latest() {
@@ -67,7 +60,7 @@ public final class DiskSpace {
             }
         } catch (IOException e) {
             // A failing disk is detected by writes, so this is only a warning.
-            log.warnRateLimited("disk-space", "cannot determine the free disk space: " + e);
+            scope.log().warnRateLimited("disk-space", "cannot determine the free disk space: " + e);
         }
     }
 
@@ -113,35 +106,36 @@ public final class DiskSpace {
         latest = new DiskMeasurement(usable, low);
         if (low) {
             RuntimeMark.DISK_LOW.hit();
-            log.warnRateLimited(
-                    "disk-low",
-                    "disk space is low: " + usable + " bytes are free, below the reserve of "
-                            + reserveBytes + " bytes. This node rejects proposals until "
-                            + resumeBytes()
-                            + " bytes are free. Free some space: the node still stores other nodes' proposals and"
-                            + " stops if the disk fills up");
+            scope.log()
+                    .warnRateLimited(
+                            "disk-low",
+                            "disk space is low: " + usable + " bytes are free, below the reserve of "
+                                    + reserveBytes + " bytes. This node rejects proposals until "
+                                    + resumeBytes()
+                                    + " bytes are free. Free some space: the node still stores other nodes' proposals and"
+                                    + " stops if the disk fills up");
             requestTransfer();
         } else if (was) {
             RuntimeMark.DISK_NO_LONGER_LOW.hit();
             transferRequested = false;
-            log.info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
+            scope.log().info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
         }
     }
 
     /** Requests a leadership transfer once per low period, because the other nodes may be just as full. */
     private void requestTransfer() {
         if (!transferRequested
-                && board.peer().role() == Role.LEADING
-                && board.peer().ready()) {
+                && scope.board().peer().role() == Role.LEADING
+                && scope.board().peer().ready()) {
             RuntimeMark.TRANSFER_FOR_LOW_DISK.hit();
             transferRequested = true;
             PendingTransfer transfer = new PendingTransfer(null, () -> {}, null);
             var unused = transfer.future().whenComplete((done, cause) -> {
                 if (cause != null) {
-                    log.info("this node keeps leading although its disk is low: " + cause.getMessage());
+                    scope.log().info("this node keeps leading although its disk is low: " + cause.getMessage());
                 }
             });
-            protocol.put(transfer);
+            scope.mailbox().put(transfer);
         }
     }
 }

@@ -27,8 +27,8 @@ public final class LogThread implements Runnable {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final Store store;
-    private Runnable afterStoreClosed = () -> {};
-    private Executor closer = Runnable::run;
+    private final Runnable afterStoreClosed;
+    private final Executor closer;
     private final Mailbox<List<LogWork>> work = new Mailbox<>();
     private final RoundRunner protocol;
     private final FatalErrorHandler fatalErrors;
@@ -41,17 +41,20 @@ public final class LogThread implements Runnable {
     private boolean rollbackMarkerWritten;
     private volatile @Nullable Throwable failure;
 
+    /** @param closer decides when the store is closed and unlocked */
     public LogThread(
-            Store store,
-            StoreUsers users,
-            DiskSpace space,
+            NodeStore files,
+            Executor closer,
+            Runnable afterStoreClosed,
             RoundRunner protocol,
             FatalErrorHandler fatalErrors,
             NodeLog log) {
-        this.store = store;
-        this.space = space;
+        this.store = files.store();
+        this.closer = closer;
+        this.afterStoreClosed = afterStoreClosed;
+        this.space = files.space();
         this.directory = new DirectoryMonitor(store, log);
-        this.users = users;
+        this.users = files.users();
         this.protocol = protocol;
         this.fatalErrors = fatalErrors;
         this.log = log;
@@ -62,16 +65,6 @@ public final class LogThread implements Runnable {
         if (!work.put(round)) {
             logIfMarkerUnwritten(List.of(round));
         }
-    }
-
-    /** Sets a task that the thread runs last. Call it before the thread starts. */
-    public void afterStoreClosed(Runnable task) {
-        afterStoreClosed = task;
-    }
-
-    /** Lets {@code later} decide when the store is closed and unlocked. Call it before the thread starts. */
-    public void closeStoreWith(Executor later) {
-        closer = later;
     }
 
     /** Makes the thread finish its queued work, close the store and end. Any thread. */

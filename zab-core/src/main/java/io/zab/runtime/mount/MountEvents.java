@@ -2,8 +2,7 @@ package io.zab.runtime.mount;
 
 import io.zab.MountListener;
 import io.zab.PeerId;
-import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.StopSignal;
+import io.zab.runtime.status.NodeScope;
 import io.zab.transport.LinkLoss;
 import java.util.List;
 import java.util.Optional;
@@ -14,17 +13,15 @@ import java.util.function.Consumer;
 /** Calls the listeners of a node's mounts, on the thread where the event occurs. */
 public final class MountEvents {
     private final List<MountSpec> mounts;
-    private final StopSignal stop;
-    private final NodeLog log;
+    private final NodeScope scope;
     /** Peers whose last link was reset, and which have not refused a connection since. */
     private final Set<PeerId> reset = ConcurrentHashMap.newKeySet();
 
     private volatile boolean started;
 
-    public MountEvents(List<MountSpec> mounts, StopSignal stop, NodeLog log) {
+    public MountEvents(List<MountSpec> mounts, NodeScope scope) {
+        this.scope = scope;
         this.mounts = mounts;
-        this.stop = stop;
-        this.log = log;
     }
 
     /** Events are dropped until every mount has its host. */
@@ -39,15 +36,15 @@ public final class MountEvents {
         for (MountSpec mount : mounts) {
             boolean watched = false;
             try {
-                watched = log.watchdog().begin();
+                watched = scope.log().watchdog().begin();
                 event.accept(mount.listener());
             } catch (OutOfMemoryError e) {
                 // The mount has missed the event, so it might never take up a leader's duties.
-                stop.fail("the listener of a mount", e);
+                scope.stop().fail("the listener of a mount", e);
             } catch (RuntimeException | Error e) {
-                log.warn("the listener of " + mount.descriptor().label() + " threw an exception", e);
+                scope.log().warn("the listener of " + mount.descriptor().label() + " threw an exception", e);
             } finally {
-                log.watchdog().end(watched);
+                scope.log().watchdog().end(watched);
             }
         }
     }

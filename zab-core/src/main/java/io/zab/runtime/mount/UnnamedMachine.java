@@ -45,7 +45,7 @@ public final class UnnamedMachine implements MachineView {
     }
 
     private final MachineKind kind;
-    private BooleanSupplier votes;
+    private final BooleanSupplier votes;
     final SkippedState skipped;
     final StateMachine machine;
 
@@ -58,15 +58,16 @@ public final class UnnamedMachine implements MachineView {
     private volatile boolean used;
 
     public UnnamedMachine(@Nullable StateMachine machine, boolean mayVote, SkippedState skipped) {
-        this.kind = classify(machine, mayVote);
-        this.machine = machine == null ? new StandInStore() : machine;
-        this.votes = () -> mayVote;
-        this.skipped = skipped;
+        this(machine, mayVote, () -> mayVote, skipped);
     }
 
-    /** Tells a listening observer from a voter. The answer may change only with the applied state, as a snapshot's format does. */
-    public void followMembership(BooleanSupplier isVoter) {
-        votes = isVoter;
+    /** @param votes tells a listening observer from a voter. It may change only with the applied state, as a snapshot's format does */
+    public UnnamedMachine(
+            @Nullable StateMachine machine, boolean mayVote, BooleanSupplier votes, SkippedState skipped) {
+        this.kind = classify(machine, mayVote);
+        this.machine = machine == null ? new StandInStore() : machine;
+        this.votes = votes;
+        this.skipped = skipped;
     }
 
     public static MachineKind classify(@Nullable StateMachine machine, boolean mayVote) {

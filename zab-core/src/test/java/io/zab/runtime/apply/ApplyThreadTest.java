@@ -113,7 +113,7 @@ class ApplyThreadTest {
             new ViewDriver(
                     applier,
                     runner,
-                    new NodeStore(store, users, new DiskSpace(store, 0, board, protocol, log)),
+                    new NodeStore(store, users, new DiskSpace(store, 0, Scopes.of(protocol, board, log))),
                     SnapshotPolicy.exactly(Long.MAX_VALUE, Long.MAX_VALUE),
                     scope),
             board,

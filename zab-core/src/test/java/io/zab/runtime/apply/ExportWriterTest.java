@@ -88,7 +88,7 @@ class ExportWriterTest {
         snapshots = new ViewDriver(
                 new Applier(SELF, new BootId(new UUID(1, 1)), null),
                 new StateMachineRunner(machines, store, users, log, zxid -> {}),
-                new NodeStore(store, users, new DiskSpace(store, MIB, board, protocol, log)),
+                new NodeStore(store, users, new DiskSpace(store, MIB, Scopes.of(protocol, board, log))),
                 SnapshotPolicy.exactly(1, Long.MAX_VALUE),
                 Scopes.of(protocol, board, log));
         monitor = new StallChecks(

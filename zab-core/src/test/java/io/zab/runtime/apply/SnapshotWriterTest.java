@@ -98,7 +98,7 @@ class SnapshotWriterTest {
                 applier,
                 new StateMachineRunner(
                         new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {}),
-                new NodeStore(store, users, new DiskSpace(store, 100 << 20, board, protocol, log)),
+                new NodeStore(store, users, new DiskSpace(store, 100 << 20, Scopes.of(protocol, board, log))),
                 SnapshotPolicy.exactly(everyTransactions, Long.MAX_VALUE),
                 Scopes.of(protocol, board, log));
     }

@@ -19,6 +19,7 @@ import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.request.PendingTransfer;
+import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -103,7 +104,8 @@ class DiskSpaceTest {
         long reserve = 100 << 20;
         FakeStore store = new FakeStore();
         StatusBoard board = new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking());
-        DiskSpace space = new DiskSpace(store, reserve, board, new Mailbox<>(), new NodeLog("test", PeerId.of(1)));
+        DiskSpace space =
+                new DiskSpace(store, reserve, Scopes.of(new Mailbox<>(), board, new NodeLog("test", PeerId.of(1))));
 
         space.update(2 * reserve - 1);
         assertThat(space.allowsSpares()).isFalse();
@@ -191,7 +193,7 @@ class DiskSpaceTest {
                 "",
                 PeerMembers.UNKNOWN);
         StatusBoard board = new StatusBoard("low", self, new Permits(1, 1), null, status);
-        return new DiskSpace(new FakeStore(), RESERVE, board, protocol, new NodeLog("low", self));
+        return new DiskSpace(new FakeStore(), RESERVE, Scopes.of(protocol, board, new NodeLog("low", self)));
     }
 
     /** The other nodes may be just as full, and leadership must not circulate endlessly. */

@@ -15,6 +15,7 @@ import io.zab.runtime.FakeStore;
 import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
 import io.zab.runtime.admission.Permits;
+import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
@@ -37,14 +38,19 @@ class LogThreadTest {
     private final List<String> failures = new ArrayList<>();
     private final NodeLog nodeLog = new NodeLog("test", PeerId.of(1));
     private final LogThread log = new LogThread(
-            store,
-            new StoreUsers(),
-            new DiskSpace(
+            new NodeStore(
                     store,
-                    0,
-                    new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking()),
-                    protocol,
-                    nodeLog),
+                    new StoreUsers(),
+                    new DiskSpace(
+                            store,
+                            0,
+                            Scopes.of(
+                                    protocol,
+                                    new StatusBoard(
+                                            "test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking()),
+                                    nodeLog))),
+            Runnable::run,
+            () -> {},
             new RoundRunner(protocol, new StopSignal(protocol, "test", nodeLog), nodeLog.watchdog()),
             (reason, what, cause) -> failures.add(reason + ": " + what),
             nodeLog);

@@ -1,0 +1,27 @@
+package io.zab.runtime;
+
+import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.apply.ViewDriver;
+import io.zab.runtime.backup.OnlineBackups;
+import io.zab.runtime.compare.CheckRequests;
+import io.zab.runtime.mount.MountTable;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The part of a node that calls its state machines. */
+record StateMachines(
+        MountTable table, ApplyThread apply, ViewDriver views, OnlineBackups backups, CheckRequests checks) {
+    /** Returns the temporary threads that may still be running. Each group is listed only when the stream reaches it. */
+    Stream<Thread> threads() {
+        return Stream.<Supplier<List<Thread>>>of(
+                        views.jobs::threads, backups::threads, table.views()::threads, checks::threads)
+                .flatMap(group -> group.get().stream());
+    }
+
+    void close() {
+        views.jobs.close();
+        backups.close();
+        apply.close();
+    }
+}
