@@ -7,9 +7,12 @@ import java.util.Objects;
 
 /**
  * The stream that a state machine writes its state to. It buffers as {@link java.io.BufferedOutputStream} does, but takes
- * no lock for each number, because only one thread may use it.
+ * no lock for numbers of several bytes, which {@link DataOutputStream} cannot write from several threads anyway. Arrays and single
+ * bytes are written under the buffer's lock, so a parallel stream may write each row with one call.
  */
 public class BufferedOutput extends DataOutputStream {
+    private final Object lock = out;
+
     public BufferedOutput(OutputStream destination) {
         super(new Buffer(destination));
     }
@@ -17,8 +20,10 @@ public class BufferedOutput extends DataOutputStream {
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        out.write(bytes, offset, length);
-        written = (int) Math.min(Integer.MAX_VALUE, (long) written + length);
+        synchronized (lock) {
+            out.write(bytes, offset, length);
+            written = (int) Math.min(Integer.MAX_VALUE, (long) written + length);
+        }
     }
 
     private static final class Buffer extends OutputStream {
@@ -31,7 +36,7 @@ public class BufferedOutput extends DataOutputStream {
         }
 
         @Override
-        public void write(int value) throws IOException {
+        public synchronized void write(int value) throws IOException {
             if (size == buffer.length) {
                 drain();
             }
@@ -61,7 +66,7 @@ public class BufferedOutput extends DataOutputStream {
         }
 
         @Override
-        public void flush() throws IOException {
+        public synchronized void flush() throws IOException {
             drain();
             destination.flush();
         }
