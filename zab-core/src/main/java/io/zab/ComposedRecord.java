@@ -15,6 +15,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -33,16 +35,17 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
 
     private static final MethodType WRITER = methodType(void.class, Object.class, DataOutput.class);
     private static final MethodType READER = methodType(Object.class, DataInput.class);
-    private static final MethodHandle WRITE = find(Component.class, "write", WRITER);
-    private static final MethodHandle READ = find(ValueCodecs.Reader.class, "read", READER);
-    private static final MethodHandle READ_COMPONENT = find(Component.class, "read", READER);
-    private static final MethodHandle REFUSE = find(Refusal.class, "raise", methodType(Object.class, Throwable.class));
+
+    // Only the JDK's methods are looked up by name, because a shrinker may rename or remove zab's own.
+    private static final MethodHandle ACCEPT = find(BiConsumer.class, "accept", WRITER.erase());
+    private static final MethodHandle APPLY = find(Function.class, "apply", READER.erase());
 
     /**
      * @param where the record's class name and the component's name
      * @param versioned whether some value of the component needs a version above 1
      */
-    record Component(String where, MethodHandle getter, Codec<Object> codec, boolean versioned) {
+    record Component(String where, MethodHandle getter, Codec<Object> codec, boolean versioned)
+            implements BiConsumer<Object, Object>, Function<Object, Object> {
         /** @param accessor must be accessible */
         static Component of(String where, Method accessor, Codec<Object> codec, boolean versioned)
                 throws IllegalAccessException {
@@ -67,12 +70,24 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
             return value;
         }
 
-        void write(Object record, DataOutput out) throws IOException {
-            codec.write(get(record), out);
+        /** Writes this component of a record. */
+        @Override
+        public void accept(Object record, Object out) {
+            try {
+                codec.write(get(record), (DataOutput) out);
+            } catch (IOException e) {
+                throw undeclared(e);
+            }
         }
 
-        Object read(DataInput in) throws IOException {
-            return codec.read(in);
+        /** Reads this component's value. */
+        @Override
+        public Object apply(Object in) {
+            try {
+                return codec.read((DataInput) in);
+            } catch (IOException e) {
+                throw undeclared(e);
+            }
         }
     }
 
@@ -104,12 +119,13 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     }
 
     /** Reports what a record's constructor threw. */
-    private record Refusal(Class<?> type) {
-        Object raise(Throwable thrown) throws IOException {
+    private record Refusal(Class<?> type) implements Function<Throwable, Object> {
+        @Override
+        public Object apply(Throwable thrown) {
             if (thrown instanceof Error error) {
                 throw error;
             }
-            throw new IOException("the constructor of " + type.getName() + " threw " + thrown, thrown);
+            throw undeclared(new IOException("the constructor of " + type.getName() + " threw " + thrown, thrown));
         }
     }
 
@@ -125,7 +141,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
                 writerOf(ordered),
                 slots.length <= MAX_COMPOSED_ARGUMENTS
                         ? readerOf(constructor, ordered, slots)
-                        : READ.bindTo(reflectiveReaderOf(constructor, ordered, slots)),
+                        : handleOf(reflectiveReaderOf(constructor, ordered, slots), DataInput.class),
                 since,
                 components.stream().filter(Component::versioned).toList());
     }
@@ -134,7 +150,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         int size = components.size();
         return switch (size) {
             case 0 -> MethodHandles.empty(WRITER);
-            case 1 -> WRITE.bindTo(components.get(0));
+            case 1 -> ACCEPT.bindTo(components.get(0)).asType(WRITER);
             default ->
                 MethodHandles.foldArguments(
                         writerOf(components.subList(size / 2, size)), writerOf(components.subList(0, size / 2)));
@@ -151,31 +167,43 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
                         .asFixedArity()
                         .asType(values),
                 Throwable.class,
-                REFUSE.bindTo(new Refusal(constructor.getDeclaringClass())));
+                handleOf(new Refusal(constructor.getDeclaringClass()), Throwable.class));
         // The filters run from left to right, and each receives the one input.
         MethodHandle fromInputs = MethodHandles.filterArguments(
                 MethodHandles.permuteArguments(construct, values, slots),
                 0,
-                ordered.stream().map(READ_COMPONENT::bindTo).toArray(MethodHandle[]::new));
+                ordered.stream()
+                        .map(component -> handleOf(component, DataInput.class))
+                        .toArray(MethodHandle[]::new));
         return MethodHandles.permuteArguments(fromInputs, READER, new int[slots.length]);
     }
 
-    private static ValueCodecs.Reader<Object> reflectiveReaderOf(
+    private static Function<DataInput, Object> reflectiveReaderOf(
             Constructor<?> constructor, List<Component> ordered, int[] slots) {
         return in -> {
             Object[] values = new Object[slots.length];
             for (int i = 0; i < values.length; i++) {
-                values[i] = ordered.get(i).read(in);
+                values[i] = ordered.get(i).apply(in);
             }
             try {
                 return constructor.newInstance(
                         IntStream.of(slots).mapToObj(slot -> values[slot]).toArray());
             } catch (InvocationTargetException e) {
-                return new Refusal(constructor.getDeclaringClass()).raise(e.getTargetException());
+                return new Refusal(constructor.getDeclaringClass()).apply(e.getTargetException());
             } catch (ReflectiveOperationException e) {
-                throw new IOException("cannot construct " + constructor.getName(), e);
+                throw undeclared(new IOException("cannot construct " + constructor.getName(), e));
             }
         };
+    }
+
+    private static <T> MethodHandle handleOf(Function<? super T, Object> function, Class<T> argument) {
+        return APPLY.bindTo(function).asType(methodType(Object.class, argument));
+    }
+
+    /** Throws through a JDK interface to {@link #write} or {@link #read}, which declare the exception. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> RuntimeException undeclared(IOException failure) throws E {
+        throw (E) failure;
     }
 
     private static MethodHandle find(Class<?> owner, String name, MethodType type) {
