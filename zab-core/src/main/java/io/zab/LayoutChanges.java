@@ -156,8 +156,7 @@ final class LayoutChanges {
             if (successor == null) {
                 all.add(record.name() + " with " + record.label() + " was removed from " + now.name()
                         + ". Restore it with that tag, because stored values may contain it");
-            } else if (!successor.name().equals(record.name())
-                    && before.children().stream().anyMatch(other -> other.name().equals(successor.name()))) {
+            } else if (!successor.name().equals(record.name()) && hasLeftATag(successor.name(), before, now)) {
                 misread(successor.name() + " took " + record.label() + ", which belonged to " + record.name()
                         + ". Restore the tags");
             } else {
@@ -174,6 +173,16 @@ final class LayoutChanges {
                         + next + ")");
             }
         }
+    }
+
+    /** Names are simple, so records in different interfaces may share one while each keeps its tag. */
+    private static boolean hasLeftATag(String name, LayoutNode before, LayoutNode now) {
+        return before.children().stream()
+                .filter(record -> record.name().equals(name))
+                .anyMatch(record -> {
+                    LayoutNode successor = now.child(record.label());
+                    return successor == null || !successor.name().equals(name);
+                });
     }
 
     private void compareConstants(LayoutNode before, LayoutNode now) {

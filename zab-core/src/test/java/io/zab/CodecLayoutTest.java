@@ -89,6 +89,7 @@ class CodecLayoutTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             record Move     | record Transfer
+            record Move     | record Pack
             from: String    | payer: String
             sealed Command  | sealed Request
             amount: long    | amount: long/    fee since 4: int
@@ -110,7 +111,6 @@ class CodecLayoutTest {
             amount: long     | amount: long/    at: Instant           | true  | @Since(4) Optional<Instant> at
             amount: long     | amount since 4: long                   | true  | Move.amount gained @Since
             note since 2     | note                                   | true  | Item.note lost its annotation
-            record Move      | record Pack                            | true  | Pack took tag 1
             amount: long     | amount: long/    fee since 3: int      | false | @Since(4) int fee
             note since 2     | note since 3                           | false | Restore @Since(2)
             /          note since 2: String | ''                      | false | Item.note was removed
@@ -125,6 +125,19 @@ class CodecLayoutTest {
 
         assertThat(changed.unsafeChangesSince(layoutOf(Command.class))).anyMatch(change -> change.contains(message));
         assertThat(changed.misreadingsOf(layoutOf(Command.class))).hasSize(misread ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A B C, B A C, 2", "A A B, A B A, 2", "A A B, A A A, 0", "A B C, A A A, 0"})
+    void nameTakesATagOnlyIfItLeftAnother(String before, String now, int misreadings) {
+        assertThat(withVariants(now).misreadingsOf(withVariants(before)))
+                .hasSize(misreadings)
+                .allMatch(change -> change.contains(" took tag "));
+    }
+
+    private static CodecLayout withVariants(String names) {
+        return CodecLayout.parse("value: sealed S\n  tag 1: record %s\n  tag 2: record %s\n  tag 3: record %s"
+                .formatted((Object[]) names.split(" ", -1)));
     }
 
     @Test
