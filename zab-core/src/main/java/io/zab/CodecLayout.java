@@ -30,7 +30,7 @@ public final class CodecLayout {
     }
 
     /**
-     * Reads the text of {@link #toString}. It skips blank lines, and those that start with {@code #}.
+     * Reads the text of {@link #toString}. It skips a byte order mark, blank lines, and those that start with {@code #}.
      *
      * @throws IllegalArgumentException if the text is not a layout, or has a type that this version does not know
      */

@@ -97,7 +97,10 @@ record LayoutNode(String label, int added, String kind, String name, int since, 
 
     static LayoutNode parse(String text) {
         Deque<String> lines = new ArrayDeque<>();
-        text.lines().filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(lines::add);
+        text.replaceFirst("^\uFEFF", "")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .forEach(lines::add);
         if (lines.isEmpty()) {
             throw new IllegalArgumentException("the layout is empty");
         }

@@ -4,13 +4,19 @@ import io.zab.Codec;
 import io.zab.CodecLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /** Checks that a release can share its commands, snapshots and queue messages with the releases before it. */
 public final class Layouts {
     private static final String HEADER = "# Layouts.assertCompatible maintains this file. Commit it with your code.\n";
+
+    /** Every update changes this line, so the updates of two branches conflict. Files of 0.7.0 lack it. */
+    private static final Pattern CHECKSUM = Pattern.compile("# Checksum ([0-9a-f]{8})");
 
     private Layouts() {}
 
@@ -18,6 +24,7 @@ public final class Layouts {
      * Compares the layout of a record codec with the one in a file of your repository. It accepts renames, and additions
      * that are marked with a higher version than any in the file. It then updates the file, so that it protects the
      * additions too. If the file is missing, it writes it and fails, so that a wrong path cannot pass on a build server.
+     * It also fails if the layout in the file was merged or edited, which could hide the reuse of a released version.
      *
      * @param codec a codec from {@link Codec#records}
      * @throws AssertionError for any other change; the message names each component and its fix
@@ -32,7 +39,7 @@ public final class Layouts {
         try {
             if (Files.notExists(absolute)) {
                 Files.createDirectories(absolute.getParent());
-                Files.writeString(absolute, HEADER + layout);
+                Files.writeString(absolute, textOf(layout));
                 throw new AssertionError("The layout file " + absolute
                         + " was missing, and has been written. Commit it, and run the test again");
             }
@@ -45,16 +52,39 @@ public final class Layouts {
                         + " To accept a change that you have made safe, delete the file.");
             }
             if (!layout.equals(recorded)) {
-                Files.writeString(absolute, HEADER + layout);
+                Files.writeString(absolute, textOf(layout));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot use the layout file " + absolute + ": " + e, e);
         }
     }
 
+    private static String textOf(CodecLayout layout) {
+        return HEADER + "# Checksum " + checksumOf(layout)
+                + ". After a merge conflict, restore the file of your last release.\n" + layout;
+    }
+
+    private static String checksumOf(CodecLayout layout) {
+        CRC32 checksum = new CRC32();
+        checksum.update(layout.toString().getBytes(StandardCharsets.UTF_8));
+        return "%08x".formatted(checksum.getValue());
+    }
+
     private static CodecLayout read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        // Windows PowerShell writes UTF-16 with a byte order mark, whose bytes never occur in UTF-8.
+        boolean wide = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
+        String text = wide ? new String(bytes, StandardCharsets.UTF_16) : Files.readString(file);
         try {
-            return CodecLayout.parse(Files.readString(file));
+            CodecLayout layout = CodecLayout.parse(text);
+            if (CHECKSUM.matcher(text)
+                    .results()
+                    .anyMatch(found -> !found.group(1).equals(checksumOf(layout)))) {
+                throw new AssertionError(
+                        "The layout in " + file + " does not match its checksum, so it was merged or edited."
+                                + " That can hide the reuse of a released version. Restore the file of your last release, and run the test again");
+            }
+            return layout;
         } catch (IllegalArgumentException e) {
             throw new AssertionError(
                     "Cannot read " + file + ": " + e.getMessage() + ". Restore the file of your last release", e);

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Codec;
 import io.zab.Since;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LayoutsTest {
     record First(String id) {}
@@ -69,5 +73,41 @@ class LayoutsTest {
         assertThatThrownBy(() -> Layouts.assertCompatible(Codec.longs(), file))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Codec.records");
+    }
+
+    @Test
+    void mergedAdditionFailsWhicheverChecksumsAreKept() throws IOException {
+        String other = Files.readString(file).replaceAll("(?m)^[^#].*\n", "");
+        check(Second.class);
+        String merged = Files.readString(file) + "  rank since 2: int\n";
+
+        for (String text : List.of(merged, other + merged, merged.replace("\n", " \r\n"))) {
+            Files.writeString(file, text);
+            assertThatThrownBy(() -> check(Third.class)).hasMessageContainingAll("merged or edited", "last release");
+            assertThat(file).hasContent(text);
+        }
+    }
+
+    @Test
+    void fileWithoutAChecksumGainsOneOnlyWhenItsLayoutChanges() throws IOException {
+        String text = "# A comment\nvalue: record First\n  id: String\n";
+        Files.writeString(file, text);
+
+        check(First.class);
+        assertThat(file).hasContent(text);
+
+        check(Second.class);
+        assertThat(file).content().contains("# Checksum ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void fileWithAByteOrderMarkPassesUnchanged(Charset charset) throws IOException {
+        byte[] saved = ("\uFEFF" + Files.readString(file).replace("\n", "\r\n")).getBytes(charset);
+        Files.write(file, saved);
+
+        check(First.class);
+
+        assertThat(file).hasBinaryContent(saved);
     }
 }
