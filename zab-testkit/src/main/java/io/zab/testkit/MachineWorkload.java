@@ -8,6 +8,7 @@ import io.zab.testkit.internal.Bytes;
 import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.internal.CrashChecker;
 import io.zab.testkit.internal.Databases;
+import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.internal.Replica;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
@@ -39,13 +40,13 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
     private final List<Consumer<? super M>> each;
     private final List<Consumer<? super List<M>>> atEnd;
     private final UnreadBytesWarning unreadBytes;
+    private final ReorderWarning reorders;
 
     /** Called once for each distinct applied transaction. */
     private final Runnable transactions;
 
     private final Databases databases = new Databases();
-    private final CrashChecker crashes =
-            new CrashChecker(databases, () -> unopened().replica());
+    private final CrashChecker crashes;
     private final List<Transaction> history = new ArrayList<>();
     private final Map<Zxid, State> states = new LinkedHashMap<>();
     /** The state machine of each peer's latest process. */
@@ -61,8 +62,11 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
             List<Consumer<? super M>> each,
             List<Consumer<? super List<M>>> atEnd,
             UnreadBytesWarning unreadBytes,
+            ReorderWarning reorders,
             Runnable transactions) {
         this.unreadBytes = unreadBytes;
+        this.reorders = reorders;
+        this.crashes = new CrashChecker(databases, () -> unopened().replica(), reorders);
         this.transactions = transactions;
         this.fresh = fresh;
         this.requests = requests;
@@ -184,7 +188,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
         return callApplication(
                 "snapshot()",
                 () -> machine instanceof TypedAdapter || replica.isOnDisk()
-                        ? new CapturedState(replica)
+                        ? new CapturedState(replica, reorders)
                         : new CapturedState(Bytes.ofSnapshot(machine)));
     }
 

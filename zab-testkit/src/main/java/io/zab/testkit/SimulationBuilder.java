@@ -1,6 +1,7 @@
 package io.zab.testkit;
 
 import io.zab.StateMachine;
+import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.run.Plan;
 import io.zab.testkit.sim.Fault;
 import io.zab.testkit.sim.Setup;
@@ -28,6 +29,7 @@ public final class SimulationBuilder<M extends StateMachine> {
     private final List<Consumer<? super M>> each = new ArrayList<>();
     private final List<Consumer<? super List<M>>> atEnd = new ArrayList<>();
     private final UnreadBytesWarning unreadBytes = new UnreadBytesWarning();
+    private final ReorderWarning reorders = new ReorderWarning();
     private int peers;
     private int steps = Plan.STEPS;
     private int snapshotEvery;
@@ -255,7 +257,8 @@ public final class SimulationBuilder<M extends StateMachine> {
         if (fresh == null || next == null) {
             throw new IllegalStateException("call build() first");
         }
-        return new MachineWorkload<M>(fresh, next, payloadBytesMax, digest, each, atEnd, unreadBytes, transactions);
+        return new MachineWorkload<M>(
+                fresh, next, payloadBytesMax, digest, each, atEnd, unreadBytes, reorders, transactions);
     }
 
     int threads() {

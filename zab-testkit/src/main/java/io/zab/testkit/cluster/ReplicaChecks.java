@@ -6,6 +6,7 @@ import io.zab.Zxid;
 import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.internal.CrashChecker;
 import io.zab.testkit.internal.Databases;
+import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.internal.Replica;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class ReplicaChecks {
 
     private final ClusterNodes<?> nodes;
     private final ClusterWaits waits;
+    private final ReorderWarning reorders = new ReorderWarning();
 
     ReplicaChecks(ClusterNodes<?> nodes, ClusterWaits waits) {
         this.nodes = nodes;
@@ -70,12 +72,12 @@ final class ReplicaChecks {
         for (NodeState node : captureAtOneZxid()) {
             for (Replica replica : Replica.allOf(nodes.incarnation(node.id()).builder())) {
                 Supplier<Replica> unopened = () -> unopened(node.id(), replica.name());
-                try (RestoreCheck check = new RestoreCheck(node.id(), replica.name(), unopened)) {
+                try (RestoreCheck check = new RestoreCheck(node.id(), replica.name(), unopened, reorders)) {
                     check.checkState(Objects.requireNonNull(node.states().get(replica.name())));
                 }
                 if (!replica.isBuiltIn()) {
                     replayInTime(replica, history -> {
-                        try (RestoreCheck check = new RestoreCheck(node.id(), replica.name(), unopened)) {
+                        try (RestoreCheck check = new RestoreCheck(node.id(), replica.name(), unopened, reorders)) {
                             check.replay(history);
                         }
                     });
@@ -104,7 +106,7 @@ final class ReplicaChecks {
 
     private void checkCrashes(int node, String name, List<Transaction> history) {
         try (Databases databases = new Databases()) {
-            if (!new CrashChecker(databases, () -> unopened(node, name)).check(history)) {
+            if (!new CrashChecker(databases, () -> unopened(node, name), reorders).check(history)) {
                 throw new IllegalStateException("No command changed a copy of " + name
                         + ", so a crash would prove nothing. Propose some first");
             }
@@ -169,7 +171,7 @@ final class ReplicaChecks {
         List<Replica> replicas = Replica.allOf(running.builder());
         return running.node().readLocal(() -> {
             Map<String, CapturedState> states = new LinkedHashMap<>();
-            replicas.forEach(replica -> states.put(replica.name(), new CapturedState(replica)));
+            replicas.forEach(replica -> states.put(replica.name(), new CapturedState(replica, reorders)));
             return new NodeState(id, running.node().status().appliedZxid(), states);
         });
     }

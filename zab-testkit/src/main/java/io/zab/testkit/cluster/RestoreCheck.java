@@ -4,6 +4,7 @@ import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.testkit.internal.CapturedState;
 import io.zab.testkit.internal.Databases;
+import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.internal.Replica;
 import io.zab.testkit.internal.SnapshotChecker;
 import java.util.ArrayList;
@@ -31,13 +32,16 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
     private final int node;
     private final String name;
     private final Supplier<Replica> unopened;
+    private final ReorderWarning reorders;
     private boolean warnedOfOrder;
     private boolean warned;
+    private boolean mayHaveLocalState;
 
-    RestoreCheck(int node, String name, Supplier<Replica> unopened) {
+    RestoreCheck(int node, String name, Supplier<Replica> unopened, ReorderWarning reorders) {
         this.node = node;
         this.name = name;
         this.unopened = unopened;
+        this.reorders = reorders;
     }
 
     /** Checks that the node's present state survives a restore. */
@@ -71,6 +75,9 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
             }
             Outcome expected = attempt(() -> new Outcome(results, capture(original)));
             if (before != null && expected != null) {
+                // A command may create or remove the object that has a transient field.
+                mayHaveLocalState |=
+                        before.mayHaveLocalState() || expected.state().mayHaveLocalState();
                 checkRestoredCopy(before, batch, expected, history.subList(0, from));
             }
         }
@@ -129,7 +136,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
             if (!result.equals(expected.results().get(i))) {
                 String finding = command + " returned " + result + " instead of "
                         + expected.results().get(i) + ADVICE;
-                if (!copy.mayHaveLocalState()) {
+                if (!mayHaveLocalState) {
                     return new AssertionError(finding);
                 } else if (!warned) {
                     warned = true;
@@ -200,7 +207,7 @@ final class RestoreCheck extends SnapshotChecker<Replica> implements AutoCloseab
 
     @Override
     protected CapturedState capture(Replica replica) {
-        return new CapturedState(replica);
+        return new CapturedState(replica, reorders);
     }
 
     @Override

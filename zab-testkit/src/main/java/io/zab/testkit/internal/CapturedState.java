@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine's state at one moment, for comparisons. Create it on the thread that owns the state machine. */
@@ -24,10 +25,15 @@ public final class CapturedState {
     /** A database is not in the fields, and a stored checksum does not show what its rows are. */
     private final boolean onDisk;
 
+    /** Receives a snapshot that has the bytes of this one in another order. */
+    private final Consumer<byte[]> onReordered;
+
     /** Captures the state machine's own digest, or else its fields. A database is also compared by its snapshot. */
-    public CapturedState(Replica replica) {
+    public CapturedState(Replica replica, ReorderWarning warning) {
         byte[] written = Bytes.written(replica.snapshot().get());
         snapshot = written;
+        Class<?> type = replica.machine().getClass();
+        onReordered = other -> warning.report(type, written, other);
         StateDigest chosen = replica.machine().replicaDigest();
         Snapshot view = chosen.view(() -> out -> out.write(written));
         digestVersion = chosen.version();
@@ -45,6 +51,7 @@ public final class CapturedState {
         this.digest = digest;
         this.fields = null;
         this.onDisk = false;
+        this.onReordered = other -> {};
     }
 
     public byte[] snapshot() {
@@ -55,7 +62,12 @@ public final class CapturedState {
         return Arrays.equals(digest, other.digest);
     }
 
-    /** Returns whether the snapshots are equal except for their order. */
+    /** Returns whether the author may have excluded a field from the replicated state. */
+    public boolean mayHaveLocalState() {
+        return !onDisk && (fields == null || fields.hasTransient());
+    }
+
+    /** Returns whether the snapshots have the same bytes in any order, because the boundaries of rows are unknown. */
     boolean hasSameRows(CapturedState other) {
         return Arrays.equals(snapshot, other.snapshot) || Arrays.equals(sorted(snapshot), sorted(other.snapshot));
     }
@@ -71,8 +83,26 @@ public final class CapturedState {
         return digest == null ? new byte[0] : digest;
     }
 
-    /** Describes how the states differ. Returns null if they are equal, or their digests cannot be compared. */
+    /**
+     * Describes how the states differ. Returns null if they are equal, or their digests cannot be compared. It only warns if
+     * the order of the snapshots' bytes is the sole evidence.
+     */
     public @Nullable String difference(CapturedState other) {
+        String difference = certainDifference(other);
+        if (difference == null && expectsSameSnapshot(other) && !Arrays.equals(snapshot, other.snapshot)) {
+            onReordered.accept(other.snapshot);
+        }
+        return difference;
+    }
+
+    /** Returns whether some state shows only in the snapshots, and no map or set explains another order. */
+    private boolean expectsSameSnapshot(CapturedState other) {
+        return fields == null || other.fields == null
+                ? onDisk && other.onDisk && digestVersion == other.digestVersion
+                : !fields.isComplete() && fields.hasSameOrders(other.fields);
+    }
+
+    private @Nullable String certainDifference(CapturedState other) {
         if (onDisk && other.onDisk && digestVersion == other.digestVersion) {
             if (!hasSameRows(other)) {
                 return "the snapshots differ: " + Bytes.difference(snapshot, other.snapshot);

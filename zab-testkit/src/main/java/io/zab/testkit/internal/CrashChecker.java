@@ -54,12 +54,14 @@ public final class CrashChecker {
 
     private final Databases databases;
     private final Supplier<Replica> unopened;
+    private final ReorderWarning reorders;
     private boolean warned;
 
     /** Creates a checker whose instances come from {@code unopened}. */
-    public CrashChecker(Databases databases, Supplier<Replica> unopened) {
+    public CrashChecker(Databases databases, Supplier<Replica> unopened, ReorderWarning reorders) {
         this.databases = databases;
         this.unopened = unopened;
+        this.reorders = reorders;
     }
 
     /**
@@ -85,7 +87,7 @@ public final class CrashChecker {
                 digest.run();
                 break;
             }
-            CapturedState expected = new CapturedState(reference);
+            CapturedState expected = new CapturedState(reference, reorders);
             digest.run();
             Stored before = stored(subject);
             applyAfterOpen(subject, batch, results);
@@ -276,7 +278,7 @@ public final class CrashChecker {
     }
 
     private Stored stored(Replica replica) {
-        CapturedState state = new CapturedState(replica);
+        CapturedState state = new CapturedState(replica, reorders);
         return new Stored(databases.of(replica).bookmark(), state);
     }
 

@@ -5,7 +5,6 @@ import io.zab.ComparableState;
 import io.zab.Mount;
 import io.zab.OnDiskState;
 import io.zab.Snapshot;
-import io.zab.StateDigest;
 import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.Transaction;
@@ -17,9 +16,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -101,19 +98,6 @@ public record Replica(
 
     public boolean isOnDisk() {
         return machine instanceof OnDiskState;
-    }
-
-    /** Returns whether the author may have excluded a field from the replicated state. */
-    public boolean mayHaveLocalState() {
-        if (isOnDisk()) {
-            return false;
-        }
-        for (Class<?> type = machine.getClass(); type != null; type = type.getSuperclass()) {
-            if (Arrays.stream(type.getDeclaredFields()).anyMatch(field -> Modifier.isTransient(field.getModifiers()))) {
-                return true;
-            }
-        }
-        return !StateDigest.ofSnapshot().equals(machine.replicaDigest());
     }
 
     /** Applies a transaction without moving its buffer's position, and describes the result. */

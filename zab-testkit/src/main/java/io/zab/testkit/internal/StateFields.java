@@ -8,6 +8,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
+import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -42,10 +43,13 @@ public final class StateFields {
     private final SortedMap<String, String> values = new TreeMap<>();
     private final SortedMap<String, Order> orders = new TreeMap<>();
     private final IdentityHashMap<Object, Integer> ancestors = new IdentityHashMap<>();
+    private final ProtectionDomain application;
     private int visited;
     private boolean complete = true;
+    private boolean hasTransient;
 
     StateFields(Object machine) {
+        application = machine.getClass().getProtectionDomain();
         add(ROOT, machine, values);
     }
 
@@ -62,6 +66,15 @@ public final class StateFields {
     /** Returns false if a field was transient, or had a type whose content is unknown. */
     boolean isComplete() {
         return complete;
+    }
+
+    /** Returns whether a field at any depth was transient. */
+    boolean hasTransient() {
+        return hasTransient;
+    }
+
+    boolean hasSameOrders(StateFields other) {
+        return orders.equals(other.orders);
     }
 
     /** Describes the first value that differs, or returns null. */
@@ -118,9 +131,18 @@ public final class StateFields {
             into.put(path, "its owner at depth " + ancestors.get(value));
         } else {
             ancestors.put(value, ancestors.size());
+            hasTransient = hasTransient || ownCodeDeclaresTransient(value.getClass());
             addContent(path, value, into);
             ancestors.remove(value);
         }
+    }
+
+    /** Covers the application's own collections, whose fields are not visited. Those of libraries use transient for their content. */
+    private boolean ownCodeDeclaresTransient(@Nullable Class<?> type) {
+        return type != null
+                && application.equals(type.getProtectionDomain())
+                && (Stream.of(type.getDeclaredFields()).anyMatch(field -> Modifier.isTransient(field.getModifiers()))
+                        || ownCodeDeclaresTransient(type.getSuperclass()));
     }
 
     private static @Nullable String asText(@Nullable Object value) {
@@ -209,6 +231,7 @@ public final class StateFields {
         }
         fields.removeIf(field -> Modifier.isStatic(field.getModifiers()));
         for (Field field : fields) {
+            hasTransient |= Modifier.isTransient(field.getModifiers());
             if (field.isSynthetic() || Modifier.isTransient(field.getModifiers()) || !field.trySetAccessible()) {
                 complete = false;
                 continue;

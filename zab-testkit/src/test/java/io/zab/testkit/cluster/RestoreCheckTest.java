@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class RestoreCheckTest {
@@ -233,5 +235,52 @@ class RestoreCheckTest {
         cluster.node(1).admin().takeSnapshot(Duration.ofSeconds(30)).join();
         cluster.restart(1);
         cluster.awaitReady(1);
+    }
+
+    private static final class Statistics implements LongSupplier {
+        private transient long calls;
+
+        @Override
+        public long getAsLong() {
+            return ++calls;
+        }
+    }
+
+    @SuppressWarnings("serial")
+    private static final class CountingList extends ArrayList<String> implements LongSupplier {
+        private transient long calls;
+
+        @Override
+        public long getAsLong() {
+            return ++calls;
+        }
+    }
+
+    private record Measured(List<LongSupplier> helpers) implements StateMachine {
+        @Override
+        public byte[] apply(Transaction transaction) {
+            return new byte[] {(byte) helpers.get(0).getAsLong()};
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.writeByte(0);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            in.readByte();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acceptsAResultFromATransientFieldOfAHelper(boolean collection) {
+        try (var cluster =
+                TestCluster.start(1, () -> new Measured(List.of(collection ? new CountingList() : new Statistics())))) {
+            cluster.node(1).propose(new byte[1]).join();
+
+            assertThatCode(cluster::assertStateSurvivesRestore).doesNotThrowAnyException();
+        }
     }
 }
