@@ -42,7 +42,8 @@ public final class Backups {
      * therefore holds every write that this node stored, including any that were never acknowledged. It lacks
      * acknowledged writes that only other nodes stored.
      *
-     * <p>An {@link OnDiskState} gets a copy of its database in a temporary folder beside {@code file}.
+     * <p>An {@link OnDiskState} gets a copy of its database in a temporary folder beside {@code file}. If the database is
+     * older than its checkpoint, missing or cannot be opened, the salvage replays what it lacks, provided that the log reaches back.
      *
      * @param dataDir the directory of a voter or an observer
      * @param empty a new instance of the node's state machine, or null if the node had only mounts
@@ -85,6 +86,9 @@ public final class Backups {
      * <p>The backup holds the newest intact snapshot and the log records that follow it without a gap. It also records
      * the highest epoch that the directory shows, so that {@link #restore} does not repeat the fencing tokens of the
      * lost records.
+     *
+     * <p>If an {@link OnDiskState} lacks commands that can no longer be replayed, the refusal names its position. With that as the
+     * confirmation, only the database ends there, and the other mounts keep their later writes. A plan does not check the database.
      *
      * @param acceptLossAfter the zxid of {@link #planSalvage}, as a confirmation of {@link SalvagePlan#describeLoss()}
      * @throws DataDirectoryException also if the salvage would not end at {@code acceptLossAfter}

@@ -41,15 +41,21 @@ final class IntactPrefix {
 
     /** Starts from no snapshot after {@code baseMax}. */
     IntactPrefix(Disk disk, Zxid baseMax) throws IOException {
+        this(
+                disk,
+                newestValid(
+                        disk,
+                        listSnapshots(disk).stream()
+                                .filter(zxid -> !zxid.isAfter(baseMax))
+                                .toList()));
+    }
+
+    /** Starts after {@code snapshot}, which needs no file. */
+    IntactPrefix(Disk disk, @Nullable SnapshotHeader snapshot) throws IOException {
         this.disk = disk;
+        this.snapshot = snapshot;
         meta = readMeta(disk);
-        snapshots = disk.list(Snapshots.FOLDER).stream()
-                .map(Snapshots::parse)
-                .filter(Objects::nonNull)
-                .sorted(Comparator.reverseOrder())
-                .toList();
-        snapshot = newestValid(
-                disk, snapshots.stream().filter(zxid -> !zxid.isAfter(baseMax)).toList());
+        snapshots = listSnapshots(disk);
         base = snapshot == null ? Zxid.NONE : snapshot.zxid();
         segments = withUsedSpares(disk, meta, listSegments(disk, meta));
 
@@ -59,6 +65,14 @@ final class IntactPrefix {
         formed = snapshot != null || (last.isAfter(base) && walk.summary.isSealed());
         Zxid known = snapshots.isEmpty() ? walk.known : Zxid.max(walk.known, snapshots.get(0));
         lastKnown = meta == null ? known : Zxid.max(known, Zxid.max(meta.bound(), meta.base()));
+    }
+
+    private static List<Zxid> listSnapshots(Disk disk) throws IOException {
+        return disk.list(Snapshots.FOLDER).stream()
+                .map(Snapshots::parse)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 
     private static @Nullable Meta readMeta(Disk disk) throws IOException {

@@ -142,6 +142,24 @@ public final class StoredHistory implements AutoCloseable {
         return new StoredHistory(disk, older.snapshot(), plan, older::read, () -> {});
     }
 
+    /** Returns the history from the previous snapshot, or else from the beginning. Returns null unless its log reaches {@code to}. */
+    public @Nullable StoredHistory previous(Zxid to) throws IOException {
+        return snapshot == null
+                ? null
+                : reaching(new IntactPrefix(disk, new Zxid(snapshot.zxid().value() - 1)), to);
+    }
+
+    /** Returns the log after a position that has no snapshot to read. Returns null unless it reaches {@code to}. */
+    public @Nullable StoredHistory logAfter(SnapshotHeader start, Zxid to) throws IOException {
+        return reaching(new IntactPrefix(disk, start), to);
+    }
+
+    private @Nullable StoredHistory reaching(IntactPrefix prefix, Zxid to) {
+        return prefix.last().isBefore(to)
+                ? null
+                : new StoredHistory(disk, prefix.snapshot(), plan, prefix::read, () -> {});
+    }
+
     /** Returns where the history ends, and what corruption has cost. */
     public SalvagePlan plan() {
         return plan;

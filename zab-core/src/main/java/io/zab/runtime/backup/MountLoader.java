@@ -88,11 +88,14 @@ public final class MountLoader {
             throw new DataDirectoryException(
                     "In " + source + ", " + OnDiskMachine.mismatch(checkpoint, null) + ". Load a backup instead");
         }
-        if (onDisk != null && replay.attach(onDisk, null).open(source, history).isAfter(plan.zxid())) {
+        ReplayStart start = onDisk == null
+                ? ReplayStart.withoutDatabase(history)
+                : ReplayStart.open(replay.attach(onDisk, null), source, history, plan.zxid(), null);
+        if (start.position().isAfter(plan.zxid())) {
             throw new DataDirectoryException(
                     "The database in " + source + " is ahead of the log. Salvage the directory first");
         }
-        replay.replay(history, plan.zxid());
+        replay.replay(start, plan.zxid());
         machines.database().commit();
         return plan.zxid();
     }

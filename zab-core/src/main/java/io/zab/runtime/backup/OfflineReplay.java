@@ -113,11 +113,15 @@ final class OfflineReplay implements AutoCloseable {
     }
 
     /** Restores the history's snapshot, and applies its log up to {@code end}. */
-    Applier replay(StoredHistory history, Zxid end) throws IOException {
+    Applier replay(ReplayStart start, Zxid end) throws IOException {
+        StoredHistory history = start.history();
         SnapshotHeader header = history.snapshot();
         Place base = header == null ? Place.NONE : header.place();
         history.readSnapshot((format, state) -> restore(base.zxid(), format, state::open));
         machines.database().endRestore(base);
+        if (start.missed() != null) {
+            readLog(start.missed(), base.zxid(), this::applyToDatabase, machines.database()::afterBatch);
+        }
         return readLog(history, end, this::apply, machines.database()::afterBatch);
     }
 
@@ -128,6 +132,12 @@ final class OfflineReplay implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             restore.rethrowReadError();
             throw failures.of("restore the snapshot", e, "");
+        }
+    }
+
+    private void applyToDatabase(int mount, Transaction transaction) {
+        if (mount == machines.database().mount()) {
+            apply(mount, transaction);
         }
     }
 

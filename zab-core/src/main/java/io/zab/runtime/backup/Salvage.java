@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Replays a stopped node's snapshot and log into empty state machines, and writes the result as a backup. */
 public final class Salvage {
+    private static final String REBUILD =
+            " If a database is corrupt, move its folder out of \"state\", and the salvage tries to rebuild it from the log.";
+
     private final Path directory;
     private final MountTable machines;
     private final @Nullable OnDiskMachine onDisk;
@@ -97,7 +100,7 @@ public final class Salvage {
         salvage(directory, file, (history, target) -> {
             PartialHistory part = acceptedPart(directory, history, accepted);
             return new Salvage(directory, accepted, new Machines(application, mounts, beforeReplay))
-                    .write(part.history(), part.header(), target, database -> {
+                    .write(part.history(), part.header(), null, target, database -> {
                         throw new DataDirectoryException(
                                 directory + " was not salvaged: its database already holds the commands up to "
                                         + database + ", so a salvage cannot end at " + accepted.zxid() + ". End at "
@@ -142,9 +145,12 @@ public final class Salvage {
             Consumer<IntUnaryOperator> beforeReplay) {
         return salvage(directory, file, (history, target) -> {
             SalvagePlan plan = history.plan();
-            requireConfirmed(directory, history, acceptLossAfter);
+            // A confirmation may name the database's position, so it is checked once that is open.
+            if (acceptLossAfter == null) {
+                requireConfirmed(directory, history, null);
+            }
             return new Salvage(directory, plan, new Machines(application, mounts, beforeReplay))
-                    .write(history, null, target, database -> {
+                    .write(history, null, acceptLossAfter, target, database -> {
                         String gap = "the database holds the commands up to " + database
                                 + ", but the log and the other mounts end at " + plan.zxid();
                         if (acceptLossAfter == null) {
@@ -209,7 +215,12 @@ public final class Salvage {
      * @param cut the header if the salvage ends before the log does
      * @param ifAhead receives the database's position if that is after the end
      */
-    private Zxid write(StoredHistory history, @Nullable SnapshotHeader cut, NewFile target, Consumer<Zxid> ifAhead)
+    private Zxid write(
+            StoredHistory history,
+            @Nullable SnapshotHeader cut,
+            @Nullable Zxid acceptLossAfter,
+            NewFile target,
+            Consumer<Zxid> ifAhead)
             throws IOException {
         String mismatch = OnDiskMachine.mismatch(history.checkpoint(), onDisk);
         if (mismatch != null) {
@@ -219,13 +230,18 @@ public final class Salvage {
         // The lost records may have issued fencing tokens in later epochs, which a restore must exceed.
         long highestEpoch = plan.needsConfirmation() ? plan.highestEpoch() : 0;
         try (OfflineReplay replay = new OfflineReplay(directory, machines, this::failed)) {
-            Zxid position = onDisk == null
-                    ? Zxid.NONE
-                    : replay.attach(onDisk, target.directory()).open(directory, history);
+            ReplayStart start = onDisk == null
+                    ? ReplayStart.withoutDatabase(history)
+                    : ReplayStart.open(
+                            replay.attach(onDisk, target.directory()), directory, history, last, acceptLossAfter);
+            if (acceptLossAfter != null && !start.lossy()) {
+                requireConfirmed(directory, history, acceptLossAfter);
+            }
+            Zxid position = start.position();
             if (position.isAfter(last)) {
                 ifAhead.accept(position);
             }
-            SnapshotHeader reached = replay.replay(history, last).snapshotHeader();
+            SnapshotHeader reached = replay.replay(start, last).snapshotHeader();
             SnapshotHeader header = cut != null ? cut : Objects.requireNonNull(reached, "the history has no seal");
             return publish(header, Math.max(highestEpoch, position.epoch()), target);
         } catch (UncheckedIOException e) {
@@ -255,7 +271,7 @@ public final class Salvage {
                 "Cannot salvage " + directory + ": the state machines could not " + action + ": " + cause
                         + ". Pass new instances of the state machine and of all mounts that the node ran with. Without"
                         + " their code, \"zab salvage --up-to " + last + "\" keeps the whole history."
-                        + " The directory is unchanged" + lastResort,
+                        + (onDisk == null ? "" : REBUILD) + " The directory is unchanged" + lastResort,
                 cause);
     }
 }

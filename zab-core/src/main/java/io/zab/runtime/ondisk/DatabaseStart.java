@@ -97,7 +97,8 @@ public final class DatabaseStart {
                                     + Objects.requireNonNull(opened).folders.path(e.folder()) + " "
                                     + e.getMessage()
                                     + ". Nothing was deleted. Bring back the database and the log that belong together,"
-                                    + " or start with an empty directory while the other voters are healthy",
+                                    + " or start with an empty directory while the other voters are healthy. If they are not,"
+                                    + " Backups.salvage saves what the database and the log still hold",
                             e));
         } catch (DataDirectoryException e) {
             throw closeAfter(opened, e);

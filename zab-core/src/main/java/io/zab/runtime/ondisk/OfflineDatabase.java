@@ -2,7 +2,6 @@ package io.zab.runtime.ondisk;
 
 import io.zab.DataDirectoryException;
 import io.zab.Transaction;
-import io.zab.Zxid;
 import io.zab.message.Place;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.ondisk.DatabaseControl;
@@ -15,14 +14,24 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The database of a salvage or a load. It is in a temporary folder, so that the data directory stays unchanged. */
 public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
+    /**
+     * What a directory holds of the database.
+     *
+     * @param position {@link Place#NONE} if the open database is an empty one
+     * @param problem why it lacks commands that the checkpoint includes, or null if it lacks none
+     */
+    public record Found(Place position, @Nullable String problem) {}
+
     private final int mount;
     private final TemporaryFolder temporary;
     private final StateFolders folders;
     private final DatabaseControl control;
+    private boolean frozen;
 
     /**
      * Creates a database that is not open yet.
@@ -36,19 +45,18 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
         control = new DatabaseControl(folders);
     }
 
-    /** Opens an empty database, for a full snapshot or the whole log. */
+    /** Opens an empty database in place of any other, for a full snapshot or the whole log. */
     public void openEmpty() throws IOException {
-        control.openEmpty();
         control.beginRestore();
     }
 
-    /** Opens a copy of the database that the history's checkpoint names for this mount, or else an empty one. Returns its position. */
-    public Zxid open(Path directory, StoredHistory history) throws IOException {
+    /** Opens a copy of the database that the history's checkpoint names for this mount, or else an empty one. */
+    public Found open(Path directory, StoredHistory history) throws IOException {
         Checkpoint checkpoint = history.checkpoint();
         SnapshotHeader header = history.snapshot();
         if (checkpoint == null || header == null || checkpoint.mount() != mount) {
             openEmpty();
-            return Zxid.NONE;
+            return new Found(Place.NONE, null);
         }
         Path original = FileDisk.locate(directory, checkpoint);
         if (Files.isDirectory(original)) {
@@ -56,13 +64,37 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
         }
 
         try {
-            return control.resume(checkpoint.folder(), header.place(), null).zxid();
+            return new Found(control.resume(checkpoint.folder(), header.place(), null), null);
         } catch (WrongDatabaseException e) {
-            throw new DataDirectoryException(
-                    "The database in " + original + " " + e.getMessage()
-                            + ". Use another node's directory, or a backup",
-                    e);
+            String problem = "The database in " + original + " " + e.getMessage();
+            try {
+                return new Found(openOlder(checkpoint.folder(), header), problem);
+            } catch (IOException | RuntimeException again) {
+                throw new DataDirectoryException(
+                        problem + ". No empty one opens either: " + again + ". Check the state machine and the disk",
+                        e);
+            }
         }
+    }
+
+    /** Opens the copy at any position of this history, or else an empty database. */
+    private Place openOlder(UUID folder, SnapshotHeader checkpoint) throws IOException {
+        try {
+            Place position = control.resume(folder, Place.NONE, null);
+            if (!checkpoint.ends().contradict(position)) {
+                return position;
+            }
+        } catch (WrongDatabaseException lost) {
+            // The caller reports the cause.
+        }
+        openEmpty();
+        folders.delete(folder);
+        return Place.NONE;
+    }
+
+    /** Keeps all further commands from the database, because it lacks earlier ones. */
+    public void freeze() {
+        frozen = true;
     }
 
     @Override
@@ -72,7 +104,8 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
 
     @Override
     public boolean admits(Transaction transaction) {
-        return control.admits(transaction.zxid(), transaction.payload().limit());
+        return !frozen
+                && control.admits(transaction.zxid(), transaction.payload().limit());
     }
 
     @Override
