@@ -1,6 +1,7 @@
 package io.zab;
 
 import io.zab.runtime.backup.BackupRestore;
+import io.zab.runtime.backup.FirstBackup;
 import io.zab.runtime.backup.MountLoader;
 import io.zab.runtime.backup.Salvage;
 import io.zab.runtime.mount.MountSpec;
@@ -11,13 +12,37 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies, salvages and restores backups without a running node. {@link ClusterAdmin#backup} writes one online.
+ * Creates, verifies, salvages and restores backups without a running node. {@link ClusterAdmin#backup} writes one online.
  *
  * <p>A backup is one file with the state of the state machine and of all mounts at one zxid. All methods block. They
  * throw {@link ZabException} for an unusable file or directory, and have then written nothing.
  */
 public final class Backups {
     private Backups() {}
+
+    /**
+     * Writes a backup of existing data, which {@link #restore} turns into the first state of a cluster. Other mounts start empty.
+     * {@link #load} checks that the state machine can read it.
+     *
+     * @param mount gives only its id, name and version, and stays unused. That version is active from the start
+     * @param state what the mount's {@code restore} reads, such as {@link DatabaseFiles#ofClosed}. It is written on the calling thread
+     * @param file the file to create; it must not exist
+     * @return the zxid with which to confirm the restore
+     * @throws ZabException if the file exists or cannot be written, or the snapshot throws
+     */
+    public static Zxid create(Mount<?, ?, ?> mount, Snapshot state, Path file) {
+        Objects.requireNonNull(mount, "mount");
+        return FirstBackup.create(mount, state, sourceOf(state), Objects.requireNonNull(file, "file"));
+    }
+
+    /** Like {@link #create(Mount, Snapshot, Path)}, for the state of {@link ZabNodeBuilder#stateMachine}. */
+    public static Zxid create(Snapshot state, Path file) {
+        return FirstBackup.create(null, state, sourceOf(state), Objects.requireNonNull(file, "file"));
+    }
+
+    private static @Nullable Path sourceOf(Snapshot state) {
+        return Objects.requireNonNull(state, "state") instanceof DatabaseFiles files ? files.source() : null;
+    }
 
     /**
      * Reads a backup and verifies all its checksums.

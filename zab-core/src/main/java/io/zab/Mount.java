@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -206,6 +207,30 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     public <T extends @Nullable Object> CompletableFuture<T> readAtLeast(
             Zxid zxid, Function<? super S, ? extends T> function) {
         return host().node().readAtLeast(zxid, bind(function));
+    }
+
+    /**
+     * Reads linearizably without delaying writes, with the node's default deadline. The opener fixes a view on the apply thread, and
+     * one of the node's query threads runs it. While {@value QueryView#OPEN_MAX} views are open, further queries wait.
+     *
+     * @return completes once the view is released, with its result or with what it or the opener threw. Cancelling it cancels the view.
+     *     It fails like {@link #read(Function)}, also while the view runs, and with a {@link NotAppliedException} if a restore cancels it
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> query(QueryView.Opener<? super S, T> opener) {
+        return query(opener, host().proposeTimeout());
+    }
+
+    /** Like {@link #query(QueryView.Opener)}, with its own deadline, which includes the time that the view runs. */
+    public <T extends @Nullable Object> CompletableFuture<T> query(
+            QueryView.Opener<? super S, T> opener, Duration deadline) {
+        return query(opener, deadline, Runnable::run);
+    }
+
+    /** Like {@link #query(QueryView.Opener, Duration)}, but runs the view on an executor. If that rejects it, the query fails with its exception. */
+    public <T extends @Nullable Object> CompletableFuture<T> query(
+            QueryView.Opener<? super S, T> opener, Duration deadline, Executor executor) {
+        Objects.requireNonNull(opener, "opener");
+        return host().query(() -> opener.open(machine), deadline, Objects.requireNonNull(executor, "executor"));
     }
 
     private <T extends @Nullable Object> Supplier<T> bind(Function<? super S, ? extends T> function) {

@@ -1,7 +1,9 @@
 package io.zab;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,6 +153,12 @@ public interface MountHost {
 
     /** Like {@link ZabNode#readBarrier(Duration)}, on the given lane. */
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane);
+
+    /** Implements {@link Mount#query}. Every node supports it; the default throws. */
+    default <T extends @Nullable Object> CompletableFuture<T> query(
+            Callable<QueryView<T>> opener, Duration deadline, Executor executor) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement query()");
+    }
 
     /**
      * Stops the node because the library cannot go on, for example because one of its threads has died. The node is then

@@ -55,4 +55,14 @@ public interface OnDiskState extends ComparableState {
      */
     @Override
     StateDigest replicaDigest();
+
+    /**
+     * Returns a view that writes equal bytes for equal states, such as the sorted rows without the bookmark. Comparisons and the testkit
+     * use it in place of {@code snapshot()}, and never read it back. Override it if the snapshot is {@link DatabaseFiles}.
+     *
+     * @return null to compare the snapshot
+     */
+    default @Nullable Snapshot replicaContents() {
+        return null;
+    }
 }

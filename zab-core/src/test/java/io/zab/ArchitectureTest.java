@@ -56,6 +56,7 @@ class ArchitectureTest {
             RUNTIME,
             RUNTIME + ".backup",
             RUNTIME + ".compare",
+            RUNTIME + ".query",
             RUNTIME + ".apply",
             RUNTIME + ".admission",
             RUNTIME + ".log",
@@ -222,15 +223,18 @@ class ArchitectureTest {
     // The API's dependencies on internal packages (decision 13).
 
     @Test
-    void onlyBuilderStartAndBackupsDependOnRuntime() {
+    void onlyBuilderStartBackupsAndDatabaseFilesDependOnRuntime() {
         for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     packageName,
                     haveNoDependency(
-                            "on the runtime except from ZabNodeBuilder.start() and Backups",
+                            "on the runtime except from ZabNodeBuilder.start(), Backups and DatabaseFiles",
                             dependency -> isIn(dependency.getTargetClass(), RUNTIME)
                                     && !isFromBuilderStart(dependency)
-                                    && !isFromBackups(dependency)));
+                                    && !isFromBackups(dependency)
+                                    && !(dependency.getOriginClass().isEquivalentTo(DatabaseFiles.class)
+                                            && packageOf(dependency.getTargetClass())
+                                                    .equals(RUNTIME + ".ondisk"))));
         }
     }
 
@@ -386,7 +390,7 @@ class ArchitectureTest {
 
     private static boolean isFromBackups(Dependency dependency) {
         return topLevel(dependency.getOriginClass()).equals("io.zab.Backups")
-                && Set.of("BackupRestore", "Salvage", "MountLoader", "MountSpec")
+                && Set.of("BackupRestore", "FirstBackup", "Salvage", "MountLoader", "MountSpec")
                         .contains(dependency.getTargetClass().getSimpleName());
     }
 

@@ -9,6 +9,7 @@ import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
+import io.zab.QueryView;
 import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -19,6 +20,7 @@ import io.zab.runtime.admission.Permits;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.mount.MountEvents;
+import io.zab.runtime.query.Queries;
 import io.zab.runtime.request.CallbackStages;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.PendingRead;
@@ -33,8 +35,10 @@ import io.zab.runtime.support.RoundRunner;
 import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,6 +76,7 @@ final class Node implements ZabNode, DriverControl {
     private final MountEvents mountEvents;
     private final NodeMetrics metrics;
     private final ClusterAdmin admin;
+    private final Queries queries;
     private final HealthChecks health;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch mountsClosing = new CountDownLatch(1);
@@ -88,9 +93,11 @@ final class Node implements ZabNode, DriverControl {
             MountGate mounts,
             MountEvents mountEvents,
             ClusterAdmin admin,
+            Queries queries,
             NodeScope scope) {
         this.scope = scope;
         this.admin = admin;
+        this.queries = queries;
         this.stages = requests.callbacks().stages();
         this.metrics = scope.log().metrics();
         this.health = new HealthChecks(
@@ -218,6 +225,11 @@ final class Node implements ZabNode, DriverControl {
         return admission.admit(
                 new PendingRead<T>(point, reached -> function.get(), deadline, Nanos.until(deadline), stages),
                 RequestExceptions.NOT_READ);
+    }
+
+    <T extends @Nullable Object> CompletableFuture<T> query(
+            Callable<QueryView<T>> opener, Duration deadline, Executor executor) {
+        return queries.submit(admission, opener, deadline, executor);
     }
 
     // ---- Status and lifecycle

@@ -4,6 +4,7 @@ import io.zab.Applied;
 import io.zab.AppliedCommand;
 import io.zab.MountHost;
 import io.zab.PeerId;
+import io.zab.QueryView;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -13,7 +14,9 @@ import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.status.NodeScope;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +153,12 @@ final class NodeMountHost implements MountHost {
     @Override
     public CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
         return node.readBarrier(deadline, Objects.requireNonNull(lane, "lane"));
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> query(
+            Callable<QueryView<T>> opener, Duration deadline, Executor executor) {
+        return node.query(opener, deadline, executor);
     }
 
     @Override

@@ -55,6 +55,7 @@ import io.zab.runtime.mount.UsedInstances;
 import io.zab.runtime.ondisk.DatabaseStart;
 import io.zab.runtime.ondisk.NodeDatabase;
 import io.zab.runtime.ondisk.OnDiskMachine;
+import io.zab.runtime.query.Queries;
 import io.zab.runtime.request.CallbackThread;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.InflightProposals;
@@ -291,6 +292,7 @@ public final class NodeStarter {
                 gate,
                 mountEvents,
                 admin,
+                machines.queries(),
                 scope);
         run(node, threads, machines.table(), requests.thread(), closeParts);
         return node;
@@ -326,7 +328,9 @@ public final class NodeStarter {
         var apply = new ApplyThread(applier, runner, completions, reads, views, board, rounds, stop, driver, replicas);
         store.exports().onDemand(apply::wake);
         var backups = new OnlineBackups(applier, runner, callbacks, config.diskReserveBytes(), scope);
-        return new StateMachines(table, apply, views, backups, new CheckRequests(context, replicas, callbacks));
+        var queries = new Queries(table.views(), callbacks, requests.exceptions(), scope);
+        return new StateMachines(
+                table, apply, views, backups, new CheckRequests(context, replicas, callbacks), queries);
     }
 
     private MountGate gate(ApplyProgress progress) {

@@ -160,7 +160,8 @@ public final class StateMachineRunner {
                 warnings = seconds / VIEW_WARNING_SECONDS;
                 log.warn(
                         "a restore has waited " + seconds + " s for writeTo to return, and this node is not ready until"
-                                + " it does. writeTo must end when a write throws; " + views().describeWriters(),
+                                + " it does. writeTo must end when a write throws, and a query when it is cancelled; "
+                                + views().describeWriters(),
                         null);
             }
         }

@@ -1,5 +1,7 @@
 package io.zab.runtime.compare;
 
+import io.zab.DatabaseFiles;
+import io.zab.OnDiskState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Zxid;
@@ -23,12 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the views of a node's state machines on the apply thread, for hashing on another. No failure stops the node. */
 final class Digester {
+    /** Stands for a snapshot that cannot be compared. */
+    @SuppressWarnings("UnnecessaryLambda") // Its identity matters.
+    private static final Snapshot FILES = out -> {};
+
     private final CheckContext context;
     private final NodeScope scope;
     private final Map<Integer, Long> emptyHashes = new ConcurrentHashMap<>();
 
     /** The mounts whose state machines define their digests. */
     private final Set<Integer> withOwnDigest = new HashSet<>();
+
+    private boolean warnedOfFiles;
 
     Digester(CheckContext context) {
         this.context = context;
@@ -77,22 +85,33 @@ final class Digester {
             if (digest == StateDigest.none() || (compare.atStart() && digest == StateDigest.ofSnapshot())) {
                 continue;
             }
-            Snapshot view =
-                    digest == null ? null : attempt(machine, job, () -> job.views.add(digest.view(machine.snapshot())));
-            if (digest == null || view == null) {
+            Snapshot view = digest == null
+                    ? null
+                    : attempt(
+                            machine,
+                            job,
+                            () -> digest == StateDigest.ofSnapshot()
+                                    ? contents(machine, job)
+                                    : job.views.add(digest.view(machine.snapshot())));
+            if (digest == null || view == null || FILES.equals(view)) {
                 tasks.add(() -> {});
                 continue;
             }
             Snapshot second = compare.confirming() && digest.version() > 0
-                    ? attempt(
-                            machine, job, () -> job.views.add(machine.snapshot().get()))
+                    ? attempt(machine, job, () -> contents(machine, job))
                     : out -> {};
             MountVersion mount = machine.mount();
             long code = emptyHashes.getOrDefault(mount.id(), 0L) + mount.version();
             Zxid agreedAt = agreed.apply(mount.id());
             tasks.add(() -> {
                 Long hash = attempt(machine, job, () -> StateHash.of(view, job));
-                Long secondHash = second == null ? null : attempt(machine, job, () -> StateHash.of(second, job));
+                // A constant in place of the files' hash would excuse every difference.
+                Long secondHash = second == null
+                        ? null
+                        : attempt(
+                                machine,
+                                job,
+                                () -> FILES.equals(second) ? hash : Long.valueOf(StateHash.of(second, job)));
                 if (hash != null && secondHash != null) {
                     context.send(new Digest(
                             position, mount.id(), mount.name(), digest.version(), code, hash, secondHash, agreedAt));
@@ -100,6 +119,27 @@ final class Digester {
             });
         }
         return tasks;
+    }
+
+    /** Takes a view of the whole state. */
+    private Snapshot contents(MountTable.Machine machine, ViewJobs.Job job) {
+        Snapshot own = machine.state() instanceof OnDiskState state ? state.replicaContents() : null;
+        Snapshot contents = own != null ? own : machine.snapshot().get();
+        Snapshot view = job.views.add(contents);
+        if (!(contents instanceof DatabaseFiles)) {
+            return view;
+        }
+        if (!warnedOfFiles) {
+            warnedOfFiles = true;
+            scope.log()
+                    .warn(
+                            "the rows of "
+                                    + context.machines()
+                                            .describe(machine.mount().id())
+                                    + " are not compared, because its snapshot holds files. Override replicaContents()",
+                            null);
+        }
+        return FILES;
     }
 
     private <T> @Nullable T attempt(MountTable.Machine machine, ViewJobs.Job job, Callable<@Nullable T> step) {

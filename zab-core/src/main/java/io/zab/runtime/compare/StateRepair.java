@@ -207,7 +207,7 @@ public final class StateRepair {
         }
     }
 
-    /** Ends the views of backups, which begin again after the repair. */
+    /** Ends the views of queries and backups. Backups begin again after the repair. */
     private void endViews(ViewOutput.Check cancel) throws IOException {
         OpenViews views = context.machines().views();
         try {
@@ -215,7 +215,7 @@ public final class StateRepair {
                 cancel.run();
             }
         } catch (IOException e) {
-            throw new IOException("the writeTo of a backup has not returned, and " + e.getMessage(), e);
+            throw new IOException("a query or the writeTo of a backup has not returned, and " + e.getMessage(), e);
         }
     }
 

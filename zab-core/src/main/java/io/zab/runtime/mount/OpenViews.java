@@ -31,7 +31,12 @@ public final class OpenViews {
 
     /** Returns an empty group, which the caller must close. */
     public Group newGroup() {
-        return new Group();
+        return newGroup(() -> {});
+    }
+
+    /** Like {@link #newGroup()}. The listener must return at once, and may run several times. */
+    public Group newGroup(Runnable onCancel) {
+        return new Group(onCancel);
     }
 
     /**
@@ -42,7 +47,7 @@ public final class OpenViews {
      */
     public boolean cancelAndAwait(long untilNanos) {
         List<View> views = List.copyOf(open);
-        views.forEach(view -> view.group.cancelled = true);
+        views.forEach(view -> view.group.cancel());
         return views.stream()
                 .allMatch(view ->
                         Waiting.uninterruptibly(untilNanos, left -> view.ended.await(left, TimeUnit.NANOSECONDS)));
@@ -51,7 +56,7 @@ public final class OpenViews {
     /** Cancels all groups, and runs a task on the thread whose view ends last, or on this one. No view may be taken afterwards. */
     public void cancelAndThen(Runnable task) {
         afterLast.set(task);
-        open.forEach(view -> view.group.cancelled = true);
+        open.forEach(view -> view.group.cancel());
         runIfLast();
     }
 
@@ -84,7 +89,16 @@ public final class OpenViews {
 
         private volatile boolean cancelled;
 
-        private Group() {}
+        private final Runnable onCancel;
+
+        private Group(Runnable onCancel) {
+            this.onCancel = onCancel;
+        }
+
+        private void cancel() {
+            cancelled = true;
+            onCancel.run();
+        }
 
         /** Registers a view, and returns the one to write in its place. A closed group releases it. Apply thread. */
         public Snapshot add(@Nullable Snapshot state) {

@@ -1,5 +1,6 @@
 package io.zab.runtime.mount;
 
+import io.zab.Snapshot;
 import io.zab.protocol.control.MountVersion;
 import io.zab.storage.BufferedOutput;
 import java.io.DataInputStream;
@@ -19,6 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotSection {
     private SnapshotSection() {}
+
+    /** Returns a snapshot of format 2 that has the state of one mount. */
+    public static Snapshot only(MountVersion mount, Snapshot state) {
+        return out -> {
+            out.writeInt(1);
+            mount.write(out);
+            Writer section = new Writer(out);
+            state.writeTo(section);
+            section.finish();
+        };
+    }
 
     /** Writes one section. {@link #finish} ends it; {@code close} only flushes. */
     static final class Writer extends BufferedOutput {

@@ -128,6 +128,7 @@ public final class DatabaseStart {
                         null);
             }
         }
+        opened.folders.deleteCopies();
         control.openEmpty();
         if (checkpoint != null) {
             SnapshotHeader base = Objects.requireNonNull(recovered.snapshot());

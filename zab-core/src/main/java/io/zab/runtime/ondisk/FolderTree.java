@@ -7,11 +7,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on a folder with everything in it. Files that disappear meanwhile are skipped. */
-final class FolderTree {
+public final class FolderTree {
     private FolderTree() {}
 
     private static class Visitor extends SimpleFileVisitor<Path> {
@@ -21,8 +23,20 @@ final class FolderTree {
         }
     }
 
+    static List<Path> children(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.toList();
+        }
+    }
+
+    public static void clear(Path folder) throws IOException {
+        for (Path child : children(folder)) {
+            delete(child);
+        }
+    }
+
     /** Deletes links, but not their targets. */
-    static void delete(Path root) throws IOException {
+    public static void delete(Path root) throws IOException {
         Files.walkFileTree(root, new Visitor() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

@@ -107,6 +107,19 @@ final class StateFolders implements Database {
         }
     }
 
+    /** Deletes the copies that a crash has left, whose hard links keep deleted files alive. */
+    void deleteCopies() throws IOException {
+        for (Path entry : FolderTree.children(root)) {
+            try {
+                if (CopyFolders.belongsTo(owner, entry)) {
+                    FolderTree.delete(entry);
+                }
+            } catch (IOException e) {
+                warnings.accept("the unused copy in " + entry + " could not be deleted. The next start tries again", e);
+            }
+        }
+    }
+
     /** Makes the folder and the names in it durable, before a checkpoint names it. Snapshot thread. */
     void pin(UUID folder, Zxid checkpoint) throws IOException {
         try (FileDisk disk = new FileDisk(root);

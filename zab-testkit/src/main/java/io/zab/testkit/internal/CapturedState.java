@@ -2,6 +2,7 @@ package io.zab.testkit.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.zab.OnDiskState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import java.util.Arrays;
@@ -13,7 +14,14 @@ public final class CapturedState {
     static final String FIELD_ADVICE =
             " (only if that is not replicated state, mark the field as transient or override replicaDigest())";
 
+    /** How {@link io.zab.DatabaseFiles} begins. The testkit wraps views, so their class does not show. */
+    private static final byte[] FILES = {(byte) 0x89, 'z', 'a', 'b', 'F', 'I', 'L'};
+
+    private final byte[] restorable;
+
+    /** The snapshot, or the contents that a database has chosen in its place. */
     private final byte[] snapshot;
+
     private final int digestVersion;
 
     /** Null if the state machine has opted out. */
@@ -30,7 +38,8 @@ public final class CapturedState {
 
     /** Captures the state machine's own digest, or else its fields. A database is also compared by its snapshot. */
     public CapturedState(Replica replica, ReorderWarning warning) {
-        byte[] written = Bytes.written(replica.snapshot().get());
+        restorable = Bytes.written(replica.snapshot().get());
+        byte[] written = contentsOf(replica, restorable);
         snapshot = written;
         Class<?> type = replica.machine().getClass();
         onReordered = other -> warning.report(type, written, other);
@@ -47,6 +56,7 @@ public final class CapturedState {
     /** Wraps a digest that the caller has computed. The result has no snapshot. */
     public CapturedState(byte[] digest) {
         this.snapshot = new byte[0];
+        this.restorable = snapshot;
         this.digestVersion = 0;
         this.digest = digest;
         this.fields = null;
@@ -54,8 +64,19 @@ public final class CapturedState {
         this.onReordered = other -> {};
     }
 
+    private static byte[] contentsOf(Replica replica, byte[] snapshot) {
+        Snapshot own = replica.machine() instanceof OnDiskState state ? state.replicaContents() : null;
+        byte[] contents = own == null ? snapshot : Bytes.written(own);
+        if (Arrays.mismatch(FILES, contents) == FILES.length) {
+            throw new AssertionError(
+                    "the snapshot of " + replica.name()
+                            + " holds files, which may differ between equal states, so override replicaContents() to write the sorted rows");
+        }
+        return contents;
+    }
+
     public byte[] snapshot() {
-        return snapshot;
+        return restorable;
     }
 
     public boolean hasSameDigest(CapturedState other) {
