@@ -20,15 +20,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading.</b> Only {@link #sync} and {@link Snapshot#writeTo} run beside the other methods, and never beside
  * {@code restore} or {@link #close}. A proposal's future may complete before the commit, because the log makes the write durable.
- * A thread that reads the database directly must therefore pass {@link ZabNode#readBarrier()} first, and must exclude {@code close}.
+ * To query on another thread, open the view inside {@link Mount#read}, and take a permit there that {@code close} waits for. A view
+ * that is opened elsewhere may show a partly restored database, even after {@link ZabNode#readBarrier()}.
  * The {@code apply} of another mount must not read this state, which is ahead of it after a restart.
  *
  * <p><b>Exceptions.</b> If {@link #open} throws at a start, the start is refused. Any other exception from these four methods
- * stops the node. A failed {@code sync} is never retried.
+ * stops the node. A failed {@code sync} is never retried. A failed read does not stop the node, so it must leave a transaction open.
  */
 public interface OnDiskState extends ComparableState {
     /**
      * Opens or creates the database, and rebuilds every cache from it. The node calls this several times, with different folders.
+     *
+     * <p>It may extend the schema in ways that the previous release tolerates. It must not change data, because each node opens its
+     * database at another log position. Change data with a command.
      *
      * @param folder an existing folder, which must hold all of the database's files. It is empty for a new database
      * @return the last stored bookmark, or null if the database is new
@@ -36,7 +40,8 @@ public interface OnDiskState extends ComparableState {
     byte @Nullable [] open(Path folder) throws IOException;
 
     /**
-     * Stores the bookmark and all changes since the last commit atomically. It need not fsync.
+     * Stores the bookmark and all changes since the last commit atomically. It need not fsync, unless later commits could
+     * otherwise overwrite what the last {@link #sync} made durable.
      *
      * @param bookmark opaque, and at most 64 bytes
      */

@@ -13,9 +13,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /** Accounts and their transfers, in a SQLite database that survives a restart. */
 final class Bank implements TypedOnDiskStateMachine<Command, Result> {
+    private static final int LONG_QUERIES_MAX = 4;
+
+    private final Semaphore longQueries = new Semaphore(LONG_QUERIES_MAX);
     private Path file;
     private Sql db;
     private long checksum; // the sum of all rows' hashes
@@ -33,7 +39,7 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
             db.update("CREATE TABLE IF NOT EXISTS transfers"
                     + " (number INTEGER PRIMARY KEY, payer TEXT, payee TEXT, amount INTEGER, memo TEXT)");
             db.update("CREATE TABLE IF NOT EXISTS zab AS SELECT NULL AS bookmark, 0 AS checksum");
-            db.commit();
+            db.commitSchema(); // throws if rows have changed
             checksum =
                     db.list("SELECT checksum FROM zab", row -> row.getLong(1)).get(0);
             return db.list("SELECT bookmark FROM zab", row -> row.getBytes(1)).get(0); // null if it is new
@@ -54,6 +60,8 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
 
     @Override
     public void close() {
+        longQueries.acquireUninterruptibly(LONG_QUERIES_MAX); // waits until they have ended
+        longQueries.release(LONG_QUERIES_MAX);
         db.close();
     }
 
@@ -89,9 +97,9 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
 
     private void insert(Row row) {
         if (row instanceof Account a) {
-            db.update("INSERT INTO accounts VALUES (?, ?)", a.name(), a.balance());
+            db.update("INSERT INTO accounts (name, balance) VALUES (?, ?)", a.name(), a.balance());
         } else if (row instanceof Transfer t) {
-            String sql = "INSERT INTO transfers VALUES (?, ?, ?, ?, ?)";
+            String sql = "INSERT INTO transfers (number, payer, payee, amount, memo) VALUES (?, ?, ?, ?, ?)";
             db.update(sql, t.number(), t.payer(), t.payee(), t.amount(), t.memo());
         }
         checksum += Row.hash(row);
@@ -99,8 +107,7 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
 
     @Override
     public Snapshot snapshot() {
-        Sql view = new Sql(file);
-        view.list("SELECT 1 FROM zab", row -> 1); // the first read fixes what this connection sees
+        Sql view = openView();
         return out -> {
             try (view) {
                 Sql.Sink<Row> write = row -> {
@@ -112,6 +119,18 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
                 out.writeBoolean(false);
             }
         };
+    }
+
+    private Sql openView() {
+        Sql view = new Sql(file);
+        try {
+            view.update("PRAGMA query_only = true");
+            view.list("SELECT 1 FROM zab", row -> 1); // the first read fixes what this connection sees
+            return view;
+        } catch (RuntimeException e) {
+            view.close();
+            throw e;
+        }
     }
 
     @Override
@@ -128,6 +147,25 @@ final class Bank implements TypedOnDiskStateMachine<Command, Result> {
     public StateDigest replicaDigest() {
         long copy = checksum;
         return StateDigest.of(1, out -> out.writeLong(copy));
+    }
+
+    /** Runs a query on its own thread, beside later commands. Call this only inside {@code Mount.read}. */
+    <T> CompletableFuture<T> longQuery(Function<Sql, T> query) {
+        Sql view = openView();
+        if (!longQueries.tryAcquire()) {
+            view.close();
+            throw new IllegalStateException(LONG_QUERIES_MAX + " long queries are running. Try again later");
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            try (view) {
+                                return query.apply(view);
+                            } finally {
+                                longQueries.release();
+                            }
+                        },
+                        task -> new Thread(task, "long-query").start())
+                .copy(); // cancelling the original could skip the task, and keep its permit
     }
 
     Optional<Account> account(String name) {
