@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
-# compatibility/names, and adds data written by that release to compatibility/{data,recipes,zookeeper}. Existing
+# compatibility/names, and adds data written by that release to compatibility/{data,database,recipes,zookeeper}. Existing
 # data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
@@ -45,7 +45,7 @@ javac -J-XX:TieredStopAtLevel=1 -cp "$jars/zab-examples.jar" -d "$work/classes" 
   zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
   zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version*Fixture}.java \
   zab-zookeeper/src/test/java/io/zab/zookeeper/compatibility/{ZkFixtureWriter,ZkFixture}.java \
-  zab-examples/src/test/java/io/zab/examples/PublicNames.java
+  zab-examples/src/test/java/io/zab/examples/{PublicNames,compatibility/DatabaseFixture{,Writer}}.java
 
 # add_fixtures FOLDER WRITER FIXTURE ...
 add_fixtures() {
@@ -64,6 +64,7 @@ add_fixtures() {
 }
 add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop recycled-segments \
   stateless-observer suspended-node
+add_fixtures database io.zab.examples.compatibility.DatabaseFixtureWriter unclean-stop
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
 add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file
 

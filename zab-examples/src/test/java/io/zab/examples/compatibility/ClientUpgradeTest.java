@@ -54,7 +54,12 @@ class ClientUpgradeTest extends ProcessUpgrade {
 
     @Test
     void oldAndNewClientsKeepTheirRecipesWhileTheServersAreUpgraded() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar(), Features.VERSION_5);
+        upgradeAndVerify(BaselineRelease.exampleJar(), Features.VERSION_6);
+    }
+
+    @Test
+    void clientsKeepTheirRecipesDuringAnUpgradeFromTheSixthRelease() throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar("0.6.0"), Features.VERSION_5);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.OfferOptions;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +65,8 @@ final class EmbeddedNode {
         VERSION_4,
         /** The recipes of 0.6.0. */
         VERSION_5,
+        /** The recipes of 0.7.0. */
+        VERSION_6,
         /** A state machine that diverges on request. */
         DIVERGING
     }
@@ -141,6 +145,9 @@ final class EmbeddedNode {
                 }
                 if (features.compareTo(Features.VERSION_5) >= 0) {
                     version5Round(zab, argument);
+                }
+                if (features.compareTo(Features.VERSION_6) >= 0) {
+                    version6Round(zab, argument);
                 }
                 yield round(zab, argument);
             }
@@ -283,6 +290,21 @@ final class EmbeddedNode {
                 .ifPresent(message -> message.nack(LONG, "no address").join());
         invoices.offer("cancelled", OfferOptions.defaults().key("cancelled")).join();
         invoices.cancelByKey("cancelled").join();
+    }
+
+    /** Drains a backlog with a consumer that may take messages ahead. */
+    private static void version6Round(Zab zab, String name) {
+        WorkQueue<Long> clicks = zab.queue(name + "-clicks", Codec.longs());
+        long last = 20;
+        LongStream.rangeClosed(1, last).mapToObj(clicks::offer).toList().forEach(CompletableFuture::join);
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        var consumer = clicks.consume(1, ConsumerOptions.defaults().prefetch(8), click -> {
+            if (click.value() == last) {
+                drained.complete(null);
+            }
+        });
+        drained.orTimeout(1, TimeUnit.MINUTES).join();
+        consumer.stop().join();
     }
 
     private static WorkGroup tenants(Zab zab) {

@@ -35,7 +35,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     private final Set<String> idsOfKeyedOffer = new HashSet<>();
     private String peers;
     private Path runs;
-    private Features features = Features.VERSION_5;
+    private Features features = Features.VERSION_6;
 
     @BeforeEach
     void prepare() throws IOException {
@@ -47,6 +47,12 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     @Test
     void upgradeFromTheBaselineKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
         upgradeAndVerify(BaselineRelease.exampleJar());
+    }
+
+    @Test
+    void upgradeFromTheSixthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        features = Features.VERSION_5;
+        upgradeAndVerify(BaselineRelease.exampleJar("0.6.0"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.process.queue.Traced;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.testkit.cluster.TestCluster;
@@ -94,6 +95,9 @@ class RecipeDataCompatibilityTest {
             }
             if (Files.exists(root.resolve(Version5Fixture.STATE))) {
                 assertVersion5StateIsKept(cluster);
+            }
+            if (Files.exists(root.resolve(Version6Fixture.LEASE))) {
+                assertVersion6StateIsKept(zab);
             }
 
             cluster.node(1).admin().finishUpgrade(DEADLINE).join();
@@ -220,6 +224,20 @@ class RecipeDataCompatibilityTest {
         for (String key : List.of("released", "cancelled")) {
             invoices.offer("again " + key, Version5Fixture.keyed(key)).join();
             assertThat(take(invoices)).isEqualTo("again " + key + ", attempt 1");
+        }
+    }
+
+    private void assertVersion6StateIsKept(Coordination zab) throws IOException {
+        WorkQueue<String> purged = Version6Fixture.purged(zab);
+        assertThat(purged.stats().join().leased()).isOne();
+        Version6Fixture.failPurgedMessage(zab, root);
+        assertThat(purged.stats().join()).isEqualTo(new QueueStats(0, 0, 0, 0, 0));
+
+        Version6Fixture.raiseQuota(zab); // Otherwise the memory of a take evicts the other trace.
+        for (String trace : List.of(Version5Fixture.TRACE, "")) {
+            Traced message = (Traced)
+                    Version6Fixture.traced(zab).take(LONG, DEADLINE).join().orElseThrow();
+            assertThat(message.trace()).isEqualTo(trace);
         }
     }
 

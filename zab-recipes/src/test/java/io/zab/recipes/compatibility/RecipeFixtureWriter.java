@@ -99,6 +99,7 @@ public final class RecipeFixtureWriter {
         Version3Fixture.write(cluster);
         Version4Fixture.write(cluster);
         Version5Fixture.write(cluster.get(1));
+        Version6Fixture.write(cluster.get(1), out);
         queueWaiters(cluster.get(2));
         Files.write(out.resolve(Version5Fixture.STATE), Version5Fixture.describe(cluster.get(1)));
         Files.write(out.resolve(Version4Fixture.STATE), Version4Fixture.describe(cluster.get(1)));

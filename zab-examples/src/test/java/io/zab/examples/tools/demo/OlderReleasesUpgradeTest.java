@@ -31,6 +31,7 @@ class OlderReleasesUpgradeTest {
     private static String third;
     private static String fourth;
     private static String fifth;
+    private static String sixth;
 
     @BeforeAll
     static void buildReleases() throws Exception {
@@ -39,6 +40,12 @@ class OlderReleasesUpgradeTest {
         third = BaselineRelease.exampleJar("0.3.0").toString();
         fourth = BaselineRelease.exampleJar("0.4.0").toString();
         fifth = BaselineRelease.exampleJar("0.5.0").toString();
+        sixth = BaselineRelease.exampleJar("0.6.0").toString();
+    }
+
+    @Test
+    void upgradeFromTheSixthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(sixth, directory);
     }
 
     @Test
