@@ -82,9 +82,17 @@ final class ClientMemory {
         return (int) Math.max(SMALL_BYTES, Math.min(SHARE_BYTES_MAX, each));
     }
 
-    /** Returns whether another session would take the space that the present ones need for their requests. */
-    boolean isFull() {
-        return bufferSpace() < limit() / 8;
+    /**
+     * Frees the watches of closed connections as far as another session needs it. Returns false if that session would take
+     * the space that the present ones need for their requests. Not to be called while watches fire.
+     */
+    boolean admitSession() {
+        while (bufferSpace() < limit() / 8) {
+            if (!server.connections().removeClosedWatches()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     void onAccepted(Connection connection) {

@@ -58,7 +58,7 @@ final class Handshakes {
         String subject = connection.channel.certificateSubject();
         if (subject != null && !logins.addCertificate(subject)) {
             connection.refuse("the subject of its certificate is too long");
-        } else if (server.memory().isFull()) {
+        } else if (!server.memory().admitSession()) {
             connection.refuse(
                     "the present clients and their watches fill the memory. Raise clientBytesMax or the heap");
         } else if (server.owner().outbox().queuedForClients() >= QUEUED_MAX) {

@@ -250,6 +250,16 @@ class ClientMemoryTest {
         assertThat(writer.closed).isFalse();
     }
 
+    @Test
+    void watchesOfAClosedConnectionKeepNoNewClientOut() {
+        watch(writer, "/" + "p".repeat(10_000), 370);
+        ScriptedSocket next = node.accept();
+
+        writer.connection.onClosed(); // No flush has removed its watches yet.
+
+        assertThat(next.send(hello(10_000)).closed).isFalse();
+    }
+
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"shared paths", "distinct paths", "wide characters", "events", "replies"})

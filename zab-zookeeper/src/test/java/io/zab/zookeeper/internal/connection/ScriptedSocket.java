@@ -23,7 +23,7 @@ final class ScriptedSocket implements ClientChannel {
 
     private final ScriptedNode node;
     private final InetSocketAddress address;
-    private final Connection connection;
+    final Connection connection;
     private final ArrayDeque<ByteBuffer> unread = new ArrayDeque<>();
     private final ClientFrames.Splitter stream = new ClientFrames.Splitter();
     private Welcome welcome;
