@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
  * than it is charged.
  *
  * <p>An application may need its free heap later. So an embedded node takes a credit only if the user has set the budget, or
- * if its state exceeded the estimate at its start. It never asks for a collection, so the garbage of a restore
- * can hide its room for long. It therefore starts with the credit that it last reported.
+ * if its state exceeded the estimate at its start. The garbage of a restore can hide the free heap for long, so
+ * it starts with the credit that it last reported. It asks for a collection only if it started above the estimate and is
+ * about to refuse data.
  *
  * <p>The credit is at most the {@linkplain ReplicatedState#allowances allowances}, because values can share memory that they
  * do not share after a restart. It loses the whole allowance of each removed row, so other data cannot inherit it.
@@ -58,12 +59,15 @@ final class HeapCapacity {
         compacts = compactsArrays;
     }
 
-    /** Notes the state that the node starts with. Claims and small namespaces may exceed any limit, so they do not count. */
+    /** Notes the state that the node starts with. */
     void noteInitialState() {
         Heap estimated = new Heap(estimate(), 0);
-        startedAboveEstimate =
-                state.footprint() - state.evictableBytes() - state.budget().allowedAbove(estimated)
-                        > estimated.capacity() + estimated.capacity() / CREDIT_STEPS;
+        // Claims and small namespaces may exceed any limit, so a cluster that kept to the estimate can be a little
+        // above it.
+        long tolerance = state.budget().smallestHeap().capacity() < estimate() + step()
+                ? state.budget().allowedAbove(estimated) + step()
+                : 0;
+        startedAboveEstimate = state.footprint() - state.evictableBytes() > estimate() + tolerance;
         long[] allowances = state.allowances();
         long kept = Math.min(reportedCredit(), Arrays.stream(allowances).sum());
         if (kept > measuredCredit) {
@@ -161,7 +165,8 @@ final class HeapCapacity {
      */
     void collectIfDue(long storeBytes, boolean mayPause, Runnable then) {
         long now = process.scheduler().now();
-        if (!ownsProcess
+        boolean full = state.footprint() - state.evictableBytes() > bytes() - bytes() / 16;
+        if (!(ownsProcess || (startedAboveEstimate && full))
                 || collecting
                 || now < collectAt
                 || process.host().heapCapacity().isPresent()

@@ -384,14 +384,15 @@ class SmallHeapTest {
         restartAllAndStayReady();
 
         assertThat(ALL).allMatch(id -> cluster.node(id).collections == 0);
-        assertThat(accepts(100)).isEqualTo(backlogKib != 402);
-        assertThat(state().budget().smallestHeap().capacity() > 400 * KIB).isEqualTo(backlogKib == 480);
+        assertThat(accepts(100)).isTrue();
+        assertThat(state().budget().smallestHeap().capacity() > 400 * KIB).isEqualTo(backlogKib > 400);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 300, 384})
     void embeddedNodeWithALoweredHeapDoesNotKeepItsCredit(int capacityKib) {
         fillWithCredit(480);
+        liveBytes = () -> 8L * capacityKib * KIB; // No collection shows free heap.
 
         deploy(3, capacityKib);
 
@@ -444,6 +445,26 @@ class SmallHeapTest {
         }
 
         assertThat(ALL).allMatch(id -> problem(id).isEmpty() && cluster.node(id).collections == 0);
+        assertThat(accepts(100)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {350, 402, 440, 480})
+    void embeddedNodesCollectOnceAtAnUpgradeOnlyIfTheirBacklogExceedsTheEstimate(int backlogKib) {
+        cluster = ScriptedCluster.atVersion(3);
+        embedded = true;
+        liveBytes = () -> 0;
+        startAll(1000);
+        fillTo(backlogKib, 100);
+        restartAllAndStayReady();
+
+        cluster.completeUpgrade();
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(accepts(100)).isTrue();
+        assertThat(ALL)
+                .allMatch(id -> problem(id).isEmpty() && cluster.node(id).collections == (backlogKib > 400 ? 1 : 0));
+        restartAllAndStayReady();
         assertThat(accepts(100)).isTrue();
     }
 
