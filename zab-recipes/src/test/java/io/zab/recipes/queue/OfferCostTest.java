@@ -186,6 +186,7 @@ class OfferCostTest {
         ScriptedCluster cluster = given.start();
         List<PreparedOffer> offers = given.prepare(cluster.connect(2, "any").zab, true);
         cluster.run();
+        OfferForecast.refresh(offers);
 
         int predicted = OfferForecast.of(offers, List.of(), 1).accepted();
         int stored = storeUntilRefused(cluster, offers);
@@ -216,10 +217,22 @@ class OfferCostTest {
         ScriptedCluster cluster = startWith(
                 new BudgetCommand.SetBudget(4 << 20), new BudgetCommand.ReportHeap(new Heap(heapKib << 10, 0)));
         List<PreparedOffer> offers = prepare(cluster.connect(2, "any").zab, "shop:scans", 20, (256 << 10) - 4);
+        OfferForecast.refresh(offers);
 
         int predicted = OfferForecast.of(offers, List.of(), 1).accepted();
 
         assertThat(predicted).isEqualTo(storeUntilRefused(cluster, offers)).isEqualTo(fitting);
+    }
+
+    @Test
+    void clientWaitsForItsServerOnlyInARefresh() {
+        ScriptedCluster cluster = startWith(new BudgetCommand.SetBudget(200_000));
+        List<PreparedOffer> offers = prepare(cluster.connect(2, "any").zab, "shop:scans", 3, 90_000);
+        cluster.run();
+
+        assertThat(OfferForecast.of(offers, List.of(), 1).accepted()).isEqualTo(3);
+        OfferForecast.refresh(offers);
+        assertThat(OfferForecast.of(offers, List.of(), 1).accepted()).isEqualTo(2);
     }
 
     @Test
@@ -234,6 +247,7 @@ class OfferCostTest {
         Engine client = cluster.connect(2, "any").zab;
         List<PreparedOffer> offers = new ArrayList<>(prepare(client, "mail:out", 60, 1000));
         offers.addAll(prepare(client, "shop:orders", 5, 1000));
+        OfferForecast.refresh(offers);
 
         assertThat(client.usedBytes()).isEqualTo(cluster.usedBytes());
         assertThat(OfferForecast.of(offers, List.of(), 1).accepted()).isEqualTo(65);

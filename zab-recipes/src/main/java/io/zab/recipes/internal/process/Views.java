@@ -65,6 +65,14 @@ public interface Views {
      */
     Answer recent(Query query, Duration ageMax);
 
+    /** Like {@link #recent}, but never waits. */
+    default Answer last(Query query, Duration ageMax) {
+        return recent(query, ageMax);
+    }
+
+    /** Asks and waits as {@link #recent} does, for all queries at once. */
+    default void refresh(List<Query> queries, Duration ageMax) {}
+
     /**
      * Keeps a client's {@link #followed} answer up to date, and calls the listener after each change. The first answer
      * precedes that of any later query. On a node, the caller follows the records instead.

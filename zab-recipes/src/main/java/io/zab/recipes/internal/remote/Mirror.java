@@ -221,6 +221,16 @@ final class Mirror implements Views {
     }
 
     @Override
+    public Answer last(Query query, Duration ageMax) {
+        return recent.last(query, ageMax);
+    }
+
+    @Override
+    public void refresh(List<Query> queries, Duration ageMax) {
+        recent.refresh(queries, ageMax);
+    }
+
+    @Override
     public void follow(Query.Named query, Runnable listener) {
         host.followed.follow(query, listener);
     }

@@ -4,6 +4,7 @@ import io.zab.recipes.internal.format.Answer;
 import io.zab.recipes.internal.format.Query;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -11,12 +12,14 @@ import java.util.concurrent.TimeUnit;
 /** A client's last answers, for the methods that return no future; see {@link Mirror#recent}. */
 final class RecentAnswers {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int QUERIES_MAX = 16_384;
+    private static final int QUERIES_MAX = 32_768;
 
     private static final class Known {
         volatile Answer answer = Answer.NONE;
         CountDownLatch answered = new CountDownLatch(0);
-        long askedAt = Long.MIN_VALUE;
+        long askedAt;
+        /** The age counts from here, or a distant server's answer would be stale when it arrives. */
+        long answeredAt = Long.MIN_VALUE;
     }
 
     private record Lookup(Known known, CountDownLatch answered, long waitNanos) {}
@@ -29,26 +32,49 @@ final class RecentAnswers {
     }
 
     Answer get(Query query, Duration ageMax) {
-        Lookup lookup = host.process().callLocked(() -> refresh(query, ageMax));
-        if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.process())) {
-            host.platform.await(lookup.answered(), lookup.waitNanos());
-        }
+        Lookup lookup = lookUp(query, ageMax);
+        await(lookup);
         return lookup.known().answer;
     }
 
-    private Lookup refresh(Query query, Duration ageMax) {
+    Answer last(Query query, Duration ageMax) {
+        return lookUp(query, ageMax).known().answer;
+    }
+
+    void refresh(List<Query> queries, Duration ageMax) {
+        for (Lookup lookup :
+                queries.stream().map(query -> lookUp(query, ageMax)).toList()) {
+            await(lookup);
+            if (lookup.answered().getCount() > 0) {
+                return; // A silent server costs one wait, however many queries there are.
+            }
+        }
+    }
+
+    private void await(Lookup lookup) {
+        if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.process())) {
+            host.platform.await(lookup.answered(), lookup.waitNanos());
+        }
+    }
+
+    private Lookup lookUp(Query query, Duration ageMax) {
+        return host.process().callLocked(() -> askIfStale(query, ageMax));
+    }
+
+    private Lookup askIfStale(Query query, Duration ageMax) {
         Known known = leastRecentFirst.computeIfAbsent(query, any -> new Known());
         if (leastRecentFirst.size() > QUERIES_MAX) {
             leastRecentFirst.remove(leastRecentFirst.keySet().iterator().next());
         }
         long now = host.process().scheduler().now();
-        if (known.answered.getCount() == 0 && known.askedAt + ageMax.toNanos() <= now) {
+        if (known.answered.getCount() == 0 && known.answeredAt + ageMax.toNanos() <= now) {
             known.askedAt = now;
             known.answered = new CountDownLatch(1);
             host.mirror.fetch(query, (result, failure) -> {
                 if (result instanceof Answer answer) {
                     known.answer = answer;
                 }
+                known.answeredAt = host.process().scheduler().now();
                 known.answered.countDown();
             });
         }

@@ -12,7 +12,10 @@ import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.process.queue.QueueReads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads queues from a client's recent answers. */
@@ -20,8 +23,20 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
     private static final Duration AGE_MAX = Duration.ofMillis(100);
 
     @Override
+    public void refresh(Set<String> queues) {
+        List<Query> queries = new ArrayList<>();
+        for (String queue : queues) {
+            queries.add(new Query.QueueBounds(queue));
+            queries.add(new Query.QueueLoad(queue, Integer.MAX_VALUE));
+        }
+        queries.add(new Query.LimitBytes());
+        queries.add(new Query.UsedBytes());
+        views.refresh(queries, AGE_MAX);
+    }
+
+    @Override
     public @Nullable Bounds createdWith(String queue) {
-        return views.recent(new Query.QueueBounds(queue), AGE_MAX)
+        return views.last(new Query.QueueBounds(queue), AGE_MAX)
                 .first(View.CreatedWith.class)
                 .map(View.CreatedWith::bounds)
                 .orElse(null);
@@ -34,7 +49,7 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
 
     @Override
     public Answer load(String queue) {
-        return views.recent(new Query.QueueLoad(queue, Integer.MAX_VALUE), AGE_MAX);
+        return views.last(new Query.QueueLoad(queue, Integer.MAX_VALUE), AGE_MAX);
     }
 
     /** Returns false, so a forecast counts a repeated offer as a new message. */
@@ -72,7 +87,7 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
     }
 
     private Capacity capacity() {
-        Answer limit = views.recent(new Query.LimitBytes(), AGE_MAX);
+        Answer limit = views.last(new Query.LimitBytes(), AGE_MAX);
         long[] amounts =
                 limit.all(View.Amount.class).mapToLong(View.Amount::value).toArray();
         if (amounts.length >= 3) {
@@ -81,7 +96,7 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
             return new Capacity(0, 0);
         }
         // An older server does not show whether a heap limits. Like its own clients, this one then counts no overhead.
-        Answer used = views.recent(new Query.UsedBytes(), AGE_MAX);
+        Answer used = views.last(new Query.UsedBytes(), AGE_MAX);
         return new Capacity(used.isEmpty() ? 0 : limit.amount() - used.amount(), Long.MAX_VALUE);
     }
 }

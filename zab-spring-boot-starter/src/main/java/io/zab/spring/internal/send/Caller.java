@@ -9,8 +9,11 @@ final class Caller {
 
     /** A new transaction in afterCompletion clears the outer one's flags, but leaves its resources bound. */
     static boolean isInTransactionCallback() {
-        return !TransactionSynchronizationManager.getResourceMap().isEmpty()
-                && isIn(TransactionSynchronizationUtils.class.getName());
+        return !TransactionSynchronizationManager.getResourceMap().isEmpty() && isInSynchronization();
+    }
+
+    static boolean isInSynchronization() {
+        return isIn(TransactionSynchronizationUtils.class.getName());
     }
 
     static boolean isInModulithListener() {

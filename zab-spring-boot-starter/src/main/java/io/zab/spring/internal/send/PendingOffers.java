@@ -1,21 +1,28 @@
 package io.zab.spring.internal.send;
 
+import io.zab.recipes.internal.process.queue.OfferForecast;
 import io.zab.recipes.internal.process.queue.PreparedChange;
 import io.zab.recipes.internal.process.queue.PreparedOffer;
 import io.zab.recipes.internal.process.queue.PreparedRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The offers, and the changes by key, that wait for the commit of one transaction. */
 public final class PendingOffers implements TransactionSynchronization {
+    /** A client's send waits for the server's answers about this many queues. The commit asks about the others together. */
+    private static final int EARLY_QUEUES_MAX = 8;
+
     private final SendBuffer buffer;
+    private final Set<String> seenQueues = new HashSet<>();
     private final List<PreparedRequest> requests = new ArrayList<>();
     private final IdentityHashMap<Object, Integer> sizeAtSavepoint = new IdentityHashMap<>();
 
@@ -29,12 +36,12 @@ public final class PendingOffers implements TransactionSynchronization {
             return false;
         }
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            buffer.reserve(request);
-            current(buffer).requests.add(request);
+            current(buffer).add(request);
             return true;
         }
         // The caller is in afterCompletion, as a @TransactionalEventListener is. Spring only logs its exceptions.
         try {
+            OfferForecast.refresh(Backlog.offersOf(List.of(request)));
             buffer.reserve(request);
         } catch (RuntimeException e) {
             buffer.reportDropped(List.of(request), e.toString());
@@ -42,6 +49,17 @@ public final class PendingOffers implements TransactionSynchronization {
         }
         buffer.deliver(List.of(request));
         return true;
+    }
+
+    private void add(PreparedRequest request) {
+        // A callback's offer may miss the check before the commit.
+        if (request instanceof PreparedOffer
+                && seenQueues.add(request.queue())
+                && (seenQueues.size() <= EARLY_QUEUES_MAX || Caller.isInSynchronization())) {
+            OfferForecast.refresh(List.of(request));
+        }
+        buffer.reserve(request);
+        requests.add(request);
     }
 
     private static PendingOffers current(SendBuffer buffer) {

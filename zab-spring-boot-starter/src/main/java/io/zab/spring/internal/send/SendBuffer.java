@@ -215,11 +215,16 @@ public final class SendBuffer implements AutoCloseable {
             await(timeoutNanos, () -> !availability.isStarting());
             availability.requireNoOutage();
             offers.forEach(this::requireSupported);
+        });
+        OfferForecast.refresh(offers);
+        offers.forEach(PreparedOffer::requireSuitableQueue);
+        locked(() -> {
             if (dropTracesIfTight(offers)) {
                 List<Attempt> traced = List.copyOf(round);
                 await(
                         timeoutNanos,
                         () -> traced.stream().allMatch(each -> each.outcome().isDone()));
+                refreshUnlocked(offers);
             }
             requireCapacity(offers);
             if (closing) {
@@ -297,6 +302,7 @@ public final class SendBuffer implements AutoCloseable {
                 return own;
             }
             await(5 * POLL_NANOS, () -> false);
+            refreshUnlocked(offers);
         }
     }
 
@@ -372,6 +378,10 @@ public final class SendBuffer implements AutoCloseable {
                 locked(() -> {
                     if (round.stream().allMatch(attempt -> attempt.outcome().isDone())) {
                         finishRound();
+                        progress.signalAll();
+                        refreshUnlocked(backlogs.values().stream()
+                                .map(backlog -> backlog.entries.getFirst().request())
+                                .toList());
                         beginRound();
                         progress.signalAll();
                     }
@@ -507,6 +517,16 @@ public final class SendBuffer implements AutoCloseable {
             action.run();
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Releases the lock meanwhile, as {@link #await} does, so that no other thread waits for the round trip. */
+    private void refreshUnlocked(List<? extends PreparedRequest> requests) {
+        lock.unlock();
+        try {
+            OfferForecast.refresh(requests);
+        } finally {
+            lock.lock();
         }
     }
 

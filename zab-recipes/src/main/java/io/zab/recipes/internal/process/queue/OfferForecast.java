@@ -8,6 +8,7 @@ import io.zab.recipes.internal.format.View;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,8 +50,17 @@ public final class OfferForecast {
         this.reads = reads;
     }
 
+    /** Lets a client wait for its server's answers about the requests' queues. The caller must hold no lock. */
+    public static void refresh(List<? extends PreparedRequest> requests) {
+        if (!requests.isEmpty()) {
+            Set<String> queues = new LinkedHashSet<>();
+            requests.forEach(request -> queues.add(request.queue()));
+            requests.get(0).process.views().queues().refresh(queues);
+        }
+    }
+
     /**
-     * The caller must not hold the monitor.
+     * Predicts without waiting, so call {@link #refresh} first. The caller must not hold the monitor.
      *
      * @param offers at least one, to any queues
      * @param ahead the offers that will be stored before them

@@ -13,6 +13,7 @@ import io.zab.recipes.internal.format.command.QueueCommand;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
 import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.process.VersionGate;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -140,7 +141,19 @@ public final class PreparedOffer extends PreparedRequest {
                     "Not applied: the offer has " + size + " bytes, and the payload limit is " + sizeMax
                             + ". Send a smaller message, or raise the limit on every voter");
         }
-        Checks.require(Checks.first(process.views().queues().load(queue()).refusal(), checkBounds(1, valueBytes(), 0)));
+        requireSuitableQueue();
+    }
+
+    /** Throws if the queue's name or bounds rule the offer out. A client waits for its server only to confirm that. */
+    public void requireSuitableQueue() {
+        if (checkQueue() != null) {
+            OfferForecast.refresh(List.of(this));
+            Checks.require(checkQueue());
+        }
+    }
+
+    private @Nullable Refusal checkQueue() {
+        return Checks.first(process.views().queues().load(queue()).refusal(), checkBounds(1, valueBytes(), 0));
     }
 
     /**

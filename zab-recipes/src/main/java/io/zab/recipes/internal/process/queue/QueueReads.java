@@ -7,10 +7,14 @@ import io.zab.recipes.internal.format.Query;
 import io.zab.recipes.internal.format.Refusal;
 import io.zab.recipes.internal.format.View;
 import io.zab.recipes.internal.format.command.QueueCommand.Bounds;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a queue's handle reads before it proposes. No guarantee may depend on the answers. Any thread. */
 public interface QueueReads {
+    /** Waits briefly until a client has recent answers about these queues. The other methods never wait for a server. */
+    default void refresh(Set<String> queues) {}
+
     /** Returns the bounds that the queue was created with; null if they are not known. */
     @Nullable
     Bounds createdWith(String queue);
@@ -27,7 +31,7 @@ public interface QueueReads {
     /** Returns the trace context of a message that this process has leased; empty if it has none. */
     String traceOf(ClaimId take, long id);
 
-    /** Predicts whether the queue may take more memory after other records. A client may wait for its server. */
+    /** Predicts whether the queue may take more memory after other records. */
     @Nullable
     Refusal checkMemory(String queue, long bytes, Growth ahead, View.QueueLoad load);
 }
