@@ -24,8 +24,11 @@ final class FreshSnapshots {
             return false;
         }
         Zxid coming = context.driver.snapshotForEmptyPeer().get();
-        return coming.isAfter(context.history.snapshot())
-                && waiting.add(new Waiter(session, coming, context.protocolNanos));
+        if (!coming.isAfter(context.history.snapshot())) {
+            return false;
+        }
+        context.effects.mark(Mark.FRESH_SNAPSHOT_AWAITED);
+        return waiting.add(new Waiter(session, coming, context.protocolNanos));
     }
 
     /** Returns a session whose wait has ended, or null. */

@@ -66,6 +66,10 @@ final class GroupCommit {
         }
     }
 
+    Mark waitMark() {
+        return inFlight > 0 ? Mark.GROUP_AWAITS_COMMIT : Mark.GROUP_AWAITS_CALLERS;
+    }
+
     /** Returns how much longer the {@code waiting} requests may wait, or 0 if the leader must propose them now. */
     long delayNanos(long now, int waiting) {
         paused &= now - pausedUntil < 0;

@@ -47,6 +47,9 @@ final class LeaderBatcher {
             }
         }
         context.groupDelayNanos = group.delayNanos(context.realNanos, context.submissions.waitingCount());
+        if (context.groupDelayNanos > 0) {
+            context.effects.mark(group.waitMark());
+        }
         return context.groupDelayNanos > 0;
     }
 

@@ -172,5 +172,11 @@ public enum Mark {
     /** A local snapshot was discarded because the leader had sent a later one. */
     SNAPSHOT_OVERTAKEN,
     /** A silent link was closed. */
-    SILENT_LINK_BROKEN
+    SILENT_LINK_BROKEN,
+    /** The leader's requests waited for the batch in flight. */
+    GROUP_AWAITS_COMMIT,
+    /** The leader's requests waited for the callers that the last commit had answered. */
+    GROUP_AWAITS_CALLERS,
+    /** An empty peer waited for the leader's next snapshot. */
+    FRESH_SNAPSHOT_AWAITED
 }

@@ -20,9 +20,9 @@
  * <h2>Driver interface</h2>
  *
  * <ul>
- *   <li>{@code Peer}, {@code Effects}: the inputs and the outputs.
+ *   <li>{@code Peer}, {@code Effects}: the inputs and the outputs. {@code NoOpEffects} ignores the outputs.
  *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code SettingsCheck} checks
- *       the settings against the log.
+ *       the settings against the log. {@code DriverSettings} describes the driver and the application.
  *   <li>{@code WriteRequest}, {@code ReadRequest}, {@code TransferRequest}: an application's write, read and
  *       leadership transfer.
  *   <li>{@code ChangeRequest}, {@code ChangeOutcome}, {@code PeerMembers}: a voter change, its outcome and the members.
@@ -56,6 +56,9 @@
  *       new cluster that record carries the first configuration.
  *   <li>{@code LeaderReplication}: sends records and heartbeats.
  *   <li>{@code Broadcast}, {@code LeaderBatcher}: batch requests, advance the commit point and monitor the quorum.
+ *   <li>{@code GroupCommit}, {@code FreshSnapshots}: let requests wait for others, and empty peers for a snapshot.
+ *   <li>{@code VoterWindows}, {@code RoundTrips}: size the followers' windows and time their replies.
+ *   <li>{@code LeaderDiskCheck}, {@code PayloadLimit}: give way on a stalled disk, and raise the payload limit.
  *   <li>{@code ReadRounds}: confirms leadership for linearizable reads.
  *   <li>{@code LeaderTransfer}: transfers leadership to a follower that has caught up.
  *   <li>{@code LearnerPromotion}, {@code LeaderRecords}: register a peer's new data directory as a voting member.
@@ -74,6 +77,7 @@
  *   <li>{@code CatchUp}: whether a restore or a long replay keeps the peer from serving as a leader.
  *   <li>{@code PendingLogReads}: disk reads in flight.
  *   <li>{@code SnapshotPublisher}: publishes local snapshots and compacts the log.
+ *   <li>{@code LogRetention}, {@code Replicas}: keep the log for lagging voters, and track how far they are.
  * </ul>
  *
  * <h2>State that survives role changes</h2>
@@ -87,6 +91,9 @@
  *       and transfer requests.
  *   <li>{@code RollbackTracker}: observations of other peers' data directories.
  *   <li>{@code GracefulShutdown}: finishes requests and transfers leadership before the peer stops.
+ *   <li>{@code BootstrapGuard}, {@code SoleVoterGuard}, {@code OrphanCheck}: keep a peer out of the wrong cluster,
+ *       given its {@code IdentitySettings} and each {@code ForeignNode}.
+ *   <li>{@code IdleDetector}: whether the driver may sleep until the next heartbeat.
  * </ul>
  *
  * <h2>Source</h2>

@@ -30,6 +30,7 @@ class FreshSnapshotsTest {
                 .durable();
         leader.receive(2, new Message.AckEpoch(2, 2, empty.range(), Place.NONE)).round(1);
         assertThat(leader.sentTo(2, Message.Sync.class)).isEmpty();
+        assertThat(leader.marks).contains(Mark.FRESH_SNAPSHOT_AWAITED);
     }
 
     @Test

@@ -97,6 +97,14 @@ class GroupCommitTest {
     }
 
     @Test
+    void eachKindOfWaitHasItsOwnMark() {
+        commit(16, MS, 100);
+        assertThat(group.delayNanos(now, 8)).isPositive();
+        assertThat(group.waitMark()).isEqualTo(Mark.GROUP_AWAITS_CALLERS);
+        assertThat(leaderWithAWaitingRequest().marks).contains(Mark.GROUP_AWAITS_COMMIT);
+    }
+
+    @Test
     void forwardedRequestDoesNotWaitAndTakesTheLeadersAlong() {
         OnePeer leader = leaderWithAWaitingRequest();
         RequestBlock.Builder block = new RequestBlock.Builder(64);

@@ -166,8 +166,21 @@ final class Machines {
             BootId boot = new BootId(new UUID(identities.nextLong(), identities.nextLong()));
             PeerSettings settings = deployment.settings(machine.id, boot, store.recovered());
             SimMounts mounts = databases == null ? null : databases.open(machine.id, machine.incarnations, store);
-            SimProcess process =
-                    new SimProcess(simulation, machine.id, settings, machine.incarnations, store, own, mounts);
+            SplittableRandom choices = Randoms.of(options.seed, "driver" + machine.id + "life" + machine.incarnations);
+            SimProcess process = new SimProcess(
+                    simulation,
+                    machine.id,
+                    settings,
+                    machine.incarnations,
+                    store,
+                    own,
+                    mounts,
+                    () -> choices.nextInt(4) > 0);
+            if (choices.nextInt(4) == 0 && !options.loaded) {
+                long nanos =
+                        choices.nextInt(5, 10) * options.timings.heartbeat().toNanos();
+                process.input(watched -> watched.peer().limitLeaderSilence(nanos));
+            }
             process.useStorageThread(storageThread);
             starts.maybeRun(machine.disk, PeerId.of(machine.id));
             machine.process = process;

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class SimProcess {
     private final int incarnation;
     private final Opening opening;
     private final boolean rolledBack;
+    private final boolean outOfServiceWhileSlow;
     private final QueueLimits bounds;
     private final SimClients clients;
     private final SimChanges changes;
@@ -58,7 +60,7 @@ public final class SimProcess {
     private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
     private @Nullable ProcessHost host;
     private boolean roundPlanned;
-    /** Whether the peer is idle, and gets no ticks until its clock shows {@link #wakeAt}. */
+    /** Whether the peer is idle or delays a group, and gets no ticks until its clock shows {@link #wakeAt}. */
     private boolean asleep;
 
     private long wakeAt;
@@ -79,9 +81,10 @@ public final class SimProcess {
             Store store,
             RandomGenerator random)
             throws IOException {
-        this(environment, machine, settings, incarnation, store, random, null);
+        this(environment, machine, settings, incarnation, store, random, null, () -> false);
     }
 
+    /** Asks {@code enables} once for each optional setting of the peer. */
     SimProcess(
             Environment environment,
             int machine,
@@ -89,7 +92,8 @@ public final class SimProcess {
             int incarnation,
             Store store,
             RandomGenerator random,
-            @Nullable SimMounts mounts)
+            @Nullable SimMounts mounts,
+            BooleanSupplier enables)
             throws IOException {
         this.environment = environment;
         this.settings = settings;
@@ -110,17 +114,18 @@ public final class SimProcess {
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
         var driver = new DriverSettings(
-                false,
-                () -> Zxid.NONE,
+                enables.getAsBoolean(),
+                enables.getAsBoolean() ? apply::snapshotForEmptyPeer : () -> Zxid.NONE,
                 () -> environment.applyStallNanos(this),
                 mounts != null && mounts.hasDatabase()
                         ? new DriverSettings.Database(store.logBytes(), () -> mounts.keptLogBytes)
                         : null,
-                false);
+                enables.getAsBoolean() && !settings.listens());
         this.watched = new WatchedPeer(
                 settings, driver, mounts == null ? found : found.withCommitted(mounts.resumedAt()), effects, random);
         this.peer = watched.peer();
         peer.payloadLimit().request(settings.payloadBytesMax());
+        this.outOfServiceWhileSlow = enables.getAsBoolean();
         this.epochRecordsMax = settings.limits().epochRecordsMax();
         this.hearing = new Hearing(
                 id(),
@@ -246,7 +251,7 @@ public final class SimProcess {
     }
 
     private void sleepIfIdle() {
-        long nanos = peer.idleNanos();
+        long nanos = peer.groupDelayNanos() > 0 ? peer.groupDelayNanos() : peer.idleNanos();
         long due = clock() + nanos;
         if (nanos == 0) {
             asleep = false;
@@ -280,6 +285,7 @@ public final class SimProcess {
         roundPlanned = false;
         guarded(() -> {
             watched.tick(clock(), wallMillis());
+            peer.setOutOfService(outOfServiceWhileSlow && environment.applyStallNanos(this) > 0);
             hearing.round(clock());
             for (Consumer<WatchedPeer> next = inbox.poll(); next != null; next = inbox.poll()) {
                 next.accept(watched);
