@@ -3,6 +3,7 @@ package io.zab.testkit;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
+import io.zab.DatabaseFiles;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Transaction;
@@ -29,6 +30,7 @@ final class FileLedger implements TypedOnDiskStateMachine<FileLedger.Deposit, Lo
     enum Variant {
         CORRECT,
         CORRECT_WITH_RENAME,
+        CORRECT_WITH_FILES,
         CORRECT_WITHOUT_DIGEST,
         BOOKMARK_AFTER_COMMIT,
         BOOKMARK_IN_SECOND_TRANSACTION,
@@ -38,6 +40,8 @@ final class FileLedger implements TypedOnDiskStateMachine<FileLedger.Deposit, Lo
         CLOSE_COMMITS,
         LIVE_VIEW,
         LIVE_DIGEST,
+        LIVE_CONTENTS,
+        FILES_WITHOUT_CONTENTS,
         CACHE_NOT_LOADED,
         CACHE_NOT_CLEARED
     }
@@ -156,7 +160,35 @@ final class FileLedger implements TypedOnDiskStateMachine<FileLedger.Deposit, Lo
 
     @Override
     public Snapshot snapshot() {
-        Map<String, String> view = variant == Variant.LIVE_VIEW ? balances() : new TreeMap<>(balances());
+        if (!copiesFiles()) {
+            return rows(variant == Variant.LIVE_VIEW);
+        }
+        return DatabaseFiles.snapshot(file.getParent(), target -> {
+            Files.createDirectory(target);
+            try (var files = Files.newDirectoryStream(file.getParent())) {
+                for (Path each : files) {
+                    Files.copy(each, target.resolve(each.getFileName()));
+                }
+            }
+            return DatabaseFiles.Copy.DONE;
+        });
+    }
+
+    private boolean copiesFiles() {
+        return variant == Variant.CORRECT_WITH_FILES || variant == Variant.FILES_WITHOUT_CONTENTS;
+    }
+
+    @Override
+    public Snapshot replicaContents() {
+        return switch (variant) {
+            case CORRECT_WITH_FILES -> rows(false);
+            case LIVE_CONTENTS -> rows(true);
+            default -> null;
+        };
+    }
+
+    private Snapshot rows(boolean live) {
+        Map<String, String> view = live ? balances() : new TreeMap<>(balances());
         views.incrementAndGet();
         usage.views.incrementAndGet();
         return out -> {
@@ -175,6 +207,10 @@ final class FileLedger implements TypedOnDiskStateMachine<FileLedger.Deposit, Lo
 
     @Override
     public void restore(DataInputStream in) throws IOException {
+        if (copiesFiles()) {
+            DatabaseFiles.restore(this, file.getParent(), in);
+            return;
+        }
         for (int left = in.readInt(); left > 0; left--) {
             String key = in.readUTF();
             String balance = in.readUTF();

@@ -53,6 +53,8 @@ class OnDiskChecksTest {
                 Arguments.of(Variant.CLOSE_COMMITS, "close must roll back"),
                 Arguments.of(Variant.LIVE_VIEW, "The view reads live data. snapshot()"),
                 Arguments.of(Variant.LIVE_DIGEST, "The view reads live data. replicaDigest()"),
+                Arguments.of(Variant.LIVE_CONTENTS, "The view reads live data. replicaContents()"),
+                Arguments.of(Variant.FILES_WITHOUT_CONTENTS, "override replicaContents()"),
                 Arguments.of(Variant.CACHE_NOT_LOADED, "open must rebuild every cache"),
                 Arguments.of(Variant.CACHE_NOT_CLEARED, "open must rebuild every cache"));
     }

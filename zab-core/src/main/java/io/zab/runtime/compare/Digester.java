@@ -93,7 +93,10 @@ final class Digester {
                             () -> digest == StateDigest.ofSnapshot()
                                     ? contents(machine, job)
                                     : job.views.add(digest.view(machine.snapshot())));
-            if (digest == null || view == null || FILES.equals(view)) {
+            if (FILES.equals(view)) {
+                continue;
+            }
+            if (digest == null || view == null) {
                 tasks.add(() -> {});
                 continue;
             }

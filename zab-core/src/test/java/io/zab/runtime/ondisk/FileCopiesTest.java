@@ -2,15 +2,22 @@ package io.zab.runtime.ondisk;
 
 import static io.zab.runtime.ondisk.TallyCluster.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Backups;
 import io.zab.ClusterAdmin;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
+import io.zab.Role;
+import io.zab.StateDigest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,11 +28,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class FileCopiesTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
+    private static final Tally.Hook FULL_DISK = FileCopiesTest::failAsAFullDisk;
 
     @TempDir
     Path root;
 
     private TallyCluster cluster;
+
+    private static void failAsAFullDisk() throws IOException {
+        throw new IOException("No space left on device");
+    }
 
     private void startAll(Supplier<Tally> release) {
         cluster = new TallyCluster(root, 3);
@@ -103,6 +115,129 @@ class FileCopiesTest {
 
         assertCompleteWithoutLeftovers();
         assertThat(tally(id).unpacked).hasValue(1);
+    }
+
+    @Test
+    void filesAreNotComparedEvenIfTheDigestIsTheSnapshot() {
+        startAll(() -> new FileTally() {
+            @Override
+            public StateDigest replicaDigest() {
+                return StateDigest.ofSnapshot();
+            }
+        });
+        assertAllAgree();
+        IDS.forEach(id -> tally(id).hasContents = false);
+        assertAllAgree();
+        assertCompleteWithoutLeftovers();
+    }
+
+    @Test
+    void fullDiskAtTheSenderFailsOnlyTheCopy() {
+        startAll(FileTally::new);
+        FileTally sender = tally(cluster.leader());
+        Path backup = root.resolve("backup");
+        sender.onBegin = FULL_DISK;
+        assertThatThrownBy(admin().backup(backup, WAIT)::join).hasStackTraceContaining("No space left");
+        sender.onBegin = () -> {};
+        sender.onFinish = FULL_DISK;
+        assertThatThrownBy(admin().backup(backup, WAIT)::join).hasStackTraceContaining("No space left");
+
+        cluster.write(1);
+        assertCompleteWithoutLeftovers();
+        sender.onFinish = () -> {};
+        assertThat(admin().backup(backup, WAIT).join()).isEqualTo(Backups.verify(backup));
+    }
+
+    @Test
+    void fullDiskAtTheReceiverStopsOnlyThatNodeUntilItRestarts() throws IOException {
+        startAll(FileTally::new);
+        int id = wipeFollower();
+        FileTally receiver = new FileTally();
+        receiver.onRead = () -> {
+            if (receiver.folder.resolve(Tally.FILE).toFile().length() > 0) {
+                FULL_DISK.run();
+            }
+        };
+        start(id, receiver);
+        cluster.await(
+                "the node has stopped", () -> cluster.nodes.get(id).status().role() == Role.STOPPED);
+        assertThat(cluster.nodes.get(id).status().failure()).hasStackTraceContaining("No space left");
+        assertThat(receiver.folder).isEmptyDirectory();
+
+        cluster.write(1);
+        cluster.stop(id);
+        start(id, new FileTally());
+        assertCompleteWithoutLeftovers();
+    }
+
+    /** Each image is the folder {@code state} at one read, with the unsynced file zeroed. The log is durable by then. */
+    @Test
+    @Tag("integration")
+    void powerLossAtAnyPointOfUnpackingLosesNothing() throws IOException {
+        startAll(FileTally::new);
+        for (long unpackedBytes : List.of(0L, 1L, 300_000L, (long) FileTally.COPY_BYTES)) {
+            int id = wipeFollower();
+            Path state = cluster.directory(id).resolve("state");
+            Path image = root.resolve("image");
+            FileTally receiver = new FileTally();
+            receiver.onRead = () -> {
+                Path file = receiver.folder.resolve(Tally.FILE);
+                if (Files.exists(file) && Files.size(file) >= unpackedBytes) {
+                    Files.write(file, new byte[(int) Files.size(file)]);
+                    FolderTree.copy(state, image);
+                    throw new IOException("the power failed");
+                }
+            };
+            start(id, receiver);
+            cluster.await(
+                    "the node has stopped", () -> cluster.nodes.get(id).status().role() == Role.STOPPED);
+            cluster.stop(id);
+            FolderTree.delete(state);
+            Files.move(image, state);
+            cluster.write(1);
+
+            start(id, new FileTally());
+
+            assertCompleteWithoutLeftovers();
+            assertThat(receiver.folder).doesNotExist();
+        }
+    }
+
+    @Test
+    void startDeletesOnlyTheCopiesOfItsOwnDirectory() throws IOException {
+        startAll(FileTally::new);
+        int id = cluster.follower();
+        cluster.stop(id);
+        Path folder = tally(id).folder;
+        Path own = FileTally.create(CopyFolders.beside(folder), 0);
+        Path foreign = FileTally.create(
+                CopyFolders.beside(folder.resolveSibling(UUID.randomUUID().toString())), 0);
+        Path unrelated = FileTally.create(folder.resolveSibling("notes.copy-1"), 0);
+
+        start(id, new FileTally());
+
+        assertThat(cluster.databases(id)).contains(folder, foreign, unrelated).doesNotContain(own);
+    }
+
+    @Test
+    @Tag("integration")
+    void clusterMovesFromRowsToFilesInTwoRollingReleases() throws IOException {
+        startAll(Tally::new);
+        for (boolean writesFiles : List.of(false, true)) {
+            for (int id : IDS) {
+                cluster.stop(id);
+                FolderTree.delete(cluster.directory(id));
+                FileTally next = new FileTally();
+                next.writesFiles = writesFiles;
+                start(id, next);
+                IDS.forEach(cluster::assertComplete);
+                cluster.write(1);
+                cluster.checkpoint();
+                assertAllAgree();
+            }
+        }
+        assertThat(tally(1).restores).hasValue(1);
+        assertThat(tally(3).unpacked).hasValue(1);
     }
 
     private void assertAllAgree() {

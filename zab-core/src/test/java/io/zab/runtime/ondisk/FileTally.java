@@ -51,6 +51,12 @@ class FileTally extends Tally {
     public void restore(DataInputStream in) throws IOException {
         var peeked = new PushbackInputStream(in) {
             @Override
+            public int read() throws IOException {
+                onRead.run();
+                return super.read();
+            }
+
+            @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 onRead.run();
                 return super.read(bytes, offset, length);

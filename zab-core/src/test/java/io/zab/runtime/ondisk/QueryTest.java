@@ -4,6 +4,9 @@ import static io.zab.runtime.ondisk.TallyCluster.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
 import io.zab.Mount;
@@ -12,6 +15,7 @@ import io.zab.NotAppliedException;
 import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.QueryView;
+import io.zab.ZabNode;
 import io.zab.runtime.ondisk.TallyCluster.Add;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Queries on a follower whose mount keeps a database. */
 @Timeout(120)
@@ -198,6 +204,82 @@ class QueryTest {
         assertThatThrownBy(result::join)
                 .hasCauseInstanceOf(NotAppliedException.class)
                 .hasMessageContaining("full copy");
+    }
+
+    @Test
+    @Tag("integration")
+    void stuckViewIsReportedAndDelaysARestore() {
+        Logger logger = (Logger) LoggerFactory.getLogger(ZabNode.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            var result = mount.query(
+                    tally -> new View(tally) {
+                        @Override
+                        public Long run(BooleanSupplier cancelled) {
+                            return super.run(() -> false);
+                        }
+                    },
+                    WAIT);
+            cluster.await("the view runs", () -> running.get() == 1);
+            long total = fallBehindTheLog();
+
+            assertThatThrownBy(result::join).hasMessageContaining("full copy");
+            cluster.await(
+                    "the warning",
+                    () -> lines.list.stream()
+                            .map(ILoggingEvent::getFormattedMessage)
+                            .anyMatch(line -> line.contains("query stuck") && line.contains("QueryTest")));
+            assertThat(views.element().tally.restores).hasValue(0);
+            finish.complete(null);
+            assertThat(mount.query(View::new, WAIT).join()).isEqualTo(total);
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+
+    private long fallBehindTheLog() {
+        ZabNode cutOff = cluster.nodes.remove(id);
+        cluster.nodes.keySet().forEach(other -> cluster.network.cut(id, other));
+        cluster.await("the node has no leader", () -> !cutOff.status().ready());
+        long total = 0;
+        for (int round = 0; round < 4; round++) {
+            var leader = mounts.get(cluster.leader());
+            var writes = Stream.generate(() -> leader.propose(new Add(1), WAIT))
+                    .limit(100)
+                    .toList();
+            total = writes.get(99).join();
+            cluster.checkpoint();
+        }
+        cluster.nodes.put(id, cutOff);
+        cluster.network.heal();
+        return total;
+    }
+
+    @Test
+    void closeWaitsForTheViewOfAStateOnTheHeap() {
+        var sum = TallyCluster.sum();
+        try (var alone = new TallyCluster(root.resolve("heap"), 1)) {
+            alone.nodes.put(
+                    1, alone.builder(1).dataDir(alone.directory(1)).mount(sum).start());
+            sum.propose(new Add(7), WAIT).join();
+            var result = sum.query(
+                    state -> {
+                        long total = state.total;
+                        return cancelled -> {
+                            running.set((int) total);
+                            cluster.await("the cancellation", cancelled);
+                            return running.getAndSet(0);
+                        };
+                    },
+                    WAIT);
+            cluster.await("the view runs", () -> running.get() == 7);
+            alone.stop(1);
+            assertThat(running).hasValue(0);
+            assertThatThrownBy(result::join).hasCauseInstanceOf(NodeClosedException.class);
+        }
     }
 
     @Test

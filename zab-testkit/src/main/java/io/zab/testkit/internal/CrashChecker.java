@@ -1,5 +1,6 @@
 package io.zab.testkit.internal;
 
+import io.zab.OnDiskState;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import java.nio.file.Path;
@@ -121,16 +122,27 @@ public final class CrashChecker {
         return restarted;
     }
 
-    /** Takes the digest's view. After further commands, the result writes it and checks that it has not changed. */
+    /** Takes the views that replicas compare. After further commands, the result writes them and checks that they have not changed. */
     private static Runnable holdDigest(Replica replica) {
         byte[] now = Bytes.written(digestView(replica));
         Snapshot view = digestView(replica);
+        byte[] rows = Bytes.written(contentsView(replica));
+        Snapshot contents = contentsView(replica);
         return () -> {
-            if (!Arrays.equals(now, Bytes.written(view))) {
+            byte[] later = Bytes.written(view);
+            if (!Arrays.equals(rows, Bytes.written(contents))) {
+                throw new AssertionError("the contents changed before they were written. The view reads live data."
+                        + " replicaContents() must fix what it sees before it returns, and write it in a fixed order");
+            }
+            if (!Arrays.equals(now, later)) {
                 throw new AssertionError("a digest changed before it was written. The view reads live data."
                         + " replicaDigest() must copy the checksum before it returns");
             }
         };
+    }
+
+    private static Snapshot contentsView(Replica replica) {
+        return Objects.requireNonNullElse(((OnDiskState) replica.machine()).replicaContents(), out -> {});
     }
 
     private static Snapshot digestView(Replica replica) {
