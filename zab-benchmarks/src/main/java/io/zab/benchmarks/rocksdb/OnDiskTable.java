@@ -11,7 +11,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatchWithIndex;
 
 /** Keeps its database across a restart. One column family is flushed in the order of its writes, so it needs no WAL. */
-final class OnDiskTable extends Table implements OnDiskStateMachine {
+class OnDiskTable extends Table implements OnDiskStateMachine {
     /** The key of the row count, the checksum and the bookmark. It sorts after all rows. */
     private static final byte[] TOTALS = {-1};
 

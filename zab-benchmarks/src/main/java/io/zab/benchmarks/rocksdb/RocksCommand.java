@@ -35,6 +35,11 @@ public final class RocksCommand implements Callable<Integer> {
     @Option(names = "--turns", description = "Measured turns of writes per cluster, after as many to warm up.")
     private int turns = 4;
 
+    @Option(
+            names = "--copies",
+            description = "Measure only full copies of the small state, by files and by rows, and a long query.")
+    private boolean copies;
+
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
@@ -61,8 +66,13 @@ public final class RocksCommand implements Callable<Integer> {
             throw new ParameterException(commandLine, "This system has no " + TableNode.IO_COUNTERS + ". Run on Linux");
         }
         DataDirectory data = new DataDirectory(commandLine, directory);
-        MarkdownTable table = data.inSubdirectory(new RocksSuite(mib, turns, commandLine.getErr())::run);
-        commandLine.getOut().printf("%s; --mib %d --turns %d%n%s", data.describeMachine(), mib, turns, table);
+        RocksSuite suite = new RocksSuite(mib, turns, commandLine.getErr());
+        MarkdownTable table = data.inSubdirectory(copies ? suite::runCopies : suite::run);
+        commandLine
+                .getOut()
+                .printf(
+                        "%s; --mib %d %s%n%s",
+                        data.describeMachine(), mib, copies ? "--copies" : "--turns " + turns, table);
         return 0;
     }
 }

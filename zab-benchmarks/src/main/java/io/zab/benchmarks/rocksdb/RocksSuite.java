@@ -7,13 +7,16 @@ import io.zab.benchmarks.rocksdb.TableNode.Start;
 import io.zab.benchmarks.rocksdb.TableNode.Status;
 import io.zab.benchmarks.support.MarkdownTable;
 import java.io.File;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /** Grows one cluster from the small state to the large one, and measures it on the way. */
@@ -43,10 +46,10 @@ final class RocksSuite {
     }
 
     MarkdownTable run(Path root) throws Exception {
-        try (TableCluster cluster = new TableCluster(root.resolve("on-disk"), true)) {
+        try (TableCluster cluster = new TableCluster(root.resolve("on-disk"), TableNode.Kind.ROWS)) {
             cluster.startAll();
             Restarts small = restartAt(cluster, smallMib);
-            try (TableCluster plain = new TableCluster(root.resolve("plain"), false)) {
+            try (TableCluster plain = new TableCluster(root.resolve("plain"), TableNode.Kind.PLAIN)) {
                 plain.startAll();
                 plain.growTo((long) smallMib * ROWS_PER_MIB);
                 compareWrites(cluster, plain);
@@ -54,9 +57,68 @@ final class RocksSuite {
             Restarts large = restartAt(cluster, largeMib);
             addRatio("After a kill", small.killed, large.killed);
             addRatio("After a close", small.closed, large.closed);
-            replaceFollower(cluster);
+            replaceFollower(cluster, "Empty node");
         }
         return table;
+    }
+
+    /** Compares the kinds of full copy at the small size, and runs a long query. */
+    MarkdownTable runCopies(Path root) throws Exception {
+        double byRows;
+        try (TableCluster cluster = new TableCluster(root.resolve("rows"), TableNode.Kind.ROWS)) {
+            fill(cluster);
+            byRows = replaceFollower(cluster, "By rows");
+        }
+        try (TableCluster cluster = new TableCluster(root.resolve("files"), TableNode.Kind.FILES)) {
+            fill(cluster);
+            int receiver = cluster.follower();
+            double byFiles = replaceFollower(cluster, "By files");
+            // The stored checksum travels with the files, so only a scan checks them.
+            cluster.query(receiver, Duration.ZERO);
+            queryLeader(cluster);
+            cluster.stop(receiver, true);
+            double byCp = copyAndSync(cluster.directory(receiver).resolve("state"), root.resolve("cp"));
+            add("cp with fsync: seconds", number(byCp));
+            add("Time by files / by rows", number(byFiles / byRows));
+            add("Time by files / cp", number(byFiles / byCp));
+        }
+        return table;
+    }
+
+    /** Leaves the last tenth in the memtable, which a copy of the files must flush on the apply thread. */
+    private void fill(TableCluster cluster) throws Exception {
+        long rows = (long) smallMib * ROWS_PER_MIB;
+        cluster.startAll();
+        cluster.growTo(rows - rows / 10);
+        cluster.checkpoint();
+        cluster.checkpoint();
+        cluster.growTo(rows);
+    }
+
+    /** The leader still holds its lock from {@link #replaceFollower}. */
+    private void queryLeader(TableCluster cluster) throws Exception {
+        int leader = cluster.leader();
+        TableNode.Query query = cluster.query(leader, Duration.ofSeconds(10));
+        cluster.check();
+        add("Query: seconds", number(query.seconds()));
+        add("Query: scans of all rows", number(query.scans()));
+        add("Query: lone writes per second beside it", number(query.writes() / query.seconds()));
+        add("Query: lone writes per second afterwards", number(rate(cluster, (int) query.writes() / 4 + 1, 1, true)));
+        add("Query: slowest write, ms", number(query.slowestWriteSeconds() * 1e3));
+        add("Query: lost locks", number(cluster.status(leader).holdsLock() ? 0 : 1));
+    }
+
+    private static double copyAndSync(Path from, Path to) throws Exception {
+        long start = System.nanoTime();
+        String script = "cp -r --reflink=never \"$0\" \"$1\" && find \"$1\" -exec sync {} +";
+        Process copy = new ProcessBuilder("sh", "-c", script, from.toString(), to.toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (!copy.waitFor(TableNode.READY_LIMIT.toSeconds(), TimeUnit.SECONDS) || copy.exitValue() != 0) {
+            copy.destroy();
+            throw new IOException("cp could not copy " + from + " to " + to);
+        }
+        return (System.nanoTime() - start) / 1e9;
     }
 
     private Restarts restartAt(TableCluster cluster, int mib) throws Exception {
@@ -137,8 +199,8 @@ final class RocksSuite {
         return rows / seconds;
     }
 
-    /** Starts a follower with an empty directory, while the others hold locks and the leader writes. */
-    private void replaceFollower(TableCluster cluster) throws Exception {
+    /** Starts a follower with an empty directory, while the others hold locks and the leader writes. Returns the seconds until it is ready. */
+    private double replaceFollower(TableCluster cluster, String label) throws Exception {
         int leader = cluster.leader();
         int empty = cluster.follower();
         List<Integer> others =
@@ -165,7 +227,7 @@ final class RocksSuite {
             }
             Thread.sleep(20);
         }
-        add("Empty node: seconds until ready", number(start.get().seconds()));
+        add(label + ": seconds until ready", number(start.get().seconds()));
         cluster.check();
 
         int lostLocks = 0;
@@ -174,15 +236,16 @@ final class RocksSuite {
             elections += status.elections();
             lostLocks += status.holdsLock() ? 0 : 1;
         }
-        add("Empty node: exports", number(cluster.total(Status::exports) - exports));
-        add("Empty node: seconds to fsync and verify the copy", installMillis < 0 ? "-" : number(installMillis / 1e3));
+        add(label + ": exports", number(cluster.total(Status::exports) - exports));
+        add(label + ": seconds to fsync and verify the copy", installMillis < 0 ? "-" : number(installMillis / 1e3));
         add(
-                "Empty node: times that it lost its leader",
+                label + ": times that it lost its leader",
                 number(cluster.status(empty).elections()));
-        add("Empty node: slowest write at the leader, ms", number(slowestWrite * 1e3));
-        add("Empty node: new epochs", number(cluster.status(leader).epoch() - epoch));
-        add("Empty node: elections on the other nodes", number(elections));
-        add("Empty node: lost locks", number(lostLocks));
+        add(label + ": slowest write at the leader, ms", number(slowestWrite * 1e3));
+        add(label + ": new epochs", number(cluster.status(leader).epoch() - epoch));
+        add(label + ": elections on the other nodes", number(elections));
+        add(label + ": lost locks", number(lostLocks));
+        return start.get().seconds();
     }
 
     /** Returns a node's complete snapshot files. A received one gets this name once it is durable and verified. */

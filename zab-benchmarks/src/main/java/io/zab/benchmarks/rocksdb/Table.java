@@ -65,7 +65,10 @@ abstract class Table implements StateMachine {
 
     @Override
     public final byte[] apply(Transaction transaction) {
-        ByteBuffer command = transaction.payload();
+        return execute(transaction.payload());
+    }
+
+    final byte[] execute(ByteBuffer command) {
         byte[] row = new byte[ROW_BYTES];
         if (command.remaining() == ROW_BYTES) {
             command.get(row);
@@ -100,7 +103,7 @@ abstract class Table implements StateMachine {
     }
 
     @Override
-    public final Snapshot snapshot() {
+    public Snapshot snapshot() {
         long count = rows;
         RocksDB source = database();
         var view = source.getSnapshot();
@@ -128,7 +131,7 @@ abstract class Table implements StateMachine {
 
     /** Computes the checksum from the rows, so that a comparison afterwards checks the sender's files too. */
     @Override
-    public final void restore(DataInputStream in) throws IOException {
+    public void restore(DataInputStream in) throws IOException {
         rows = 0;
         checksum = 0;
         byte[] row = new byte[ROW_BYTES];

@@ -9,6 +9,7 @@ import io.zab.benchmarks.support.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ final class TableCluster implements AutoCloseable {
     private static final Gson JSON = new Gson();
 
     private final Path root;
-    private final boolean onDisk;
+    private final TableNode.Kind kind;
     private final String peers = ZabMember.freePeers();
     private final Map<Integer, ChildJvm> nodes = new HashMap<>();
     /** The last status of each process that has ended. */
@@ -31,9 +32,9 @@ final class TableCluster implements AutoCloseable {
 
     private long rows;
 
-    TableCluster(Path root, boolean onDisk) throws IOException {
+    TableCluster(Path root, TableNode.Kind kind) throws IOException {
         this.root = Files.createDirectory(root);
-        this.onDisk = onDisk;
+        this.kind = kind;
     }
 
     void startAll() throws Exception {
@@ -52,7 +53,7 @@ final class TableCluster implements AutoCloseable {
         ChildJvm node = new ChildJvm(
                 List.of("-Xmx256m", "-Djava.io.tmpdir=" + root),
                 TableNode.class,
-                List.of(String.valueOf(id), directory(id).toString(), peers, String.valueOf(onDisk)));
+                List.of(String.valueOf(id), directory(id).toString(), peers, kind.name()));
         nodes.put(id, node);
         return Waits.inThread("start", () -> JSON.fromJson(node.receive(TableNode.READY_LIMIT), Start.class));
     }
@@ -74,6 +75,12 @@ final class TableCluster implements AutoCloseable {
     double write(int id, int count, int inFlight) throws Exception {
         rows += count;
         return ask(id, "write " + count + " " + inFlight, Double.class);
+    }
+
+    TableNode.Query query(int id, Duration atLeast) throws Exception {
+        TableNode.Query query = ask(id, "query " + atLeast, TableNode.Query.class);
+        rows += query.writes();
+        return query;
     }
 
     void growTo(long target) throws Exception {

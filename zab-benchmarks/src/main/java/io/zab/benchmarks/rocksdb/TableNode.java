@@ -1,7 +1,9 @@
 package io.zab.benchmarks.rocksdb;
 
 import com.google.gson.Gson;
+import io.zab.Codec;
 import io.zab.MetricsListener;
+import io.zab.Mount;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.ZabNode;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -48,7 +51,18 @@ public final class TableNode implements MetricsListener {
             long exports,
             long exportedBytes) {}
 
+    /** The state machine: a {@link PlainTable}, an {@link OnDiskTable} or a {@link FileTable}. */
+    enum Kind {
+        PLAIN,
+        ROWS,
+        FILES
+    }
+
+    /** A query, and the lone writes beside it. */
+    record Query(double seconds, int scans, long writes, double slowestWriteSeconds) {}
+
     private final Table table;
+    private final @Nullable Mount<byte[], byte[], FileTable> mount;
     private final Zab zab;
     private final ZabNode node;
     private final AtomicLong elections = new AtomicLong();
@@ -57,8 +71,13 @@ public final class TableNode implements MetricsListener {
 
     private TableNode(Table table, Properties settings) {
         this.table = table;
+        mount = table instanceof FileTable files ? Mount.of(1, "table", 1, Codec.bytes(), files) : null;
         zab = Zab.start(settings, builder -> {
-            builder.stateMachine(table);
+            if (mount == null) {
+                builder.stateMachine(table);
+            } else {
+                builder.mount(mount);
+            }
             if (table instanceof PlainTable) {
                 builder.snapshotEvery(Long.MAX_VALUE, Long.MAX_VALUE);
             }
@@ -66,17 +85,17 @@ public final class TableNode implements MetricsListener {
         node = zab.node();
     }
 
-    /** Takes the node's id, its data directory, the peers, and whether the state machine is an on-disk one. */
+    /** Takes the node's id, its data directory, the peers, and the {@link Kind}. */
     public static void main(String[] arguments) {
         try {
-            run(arguments[0], arguments[1], arguments[2], Boolean.parseBoolean(arguments[3]));
+            run(arguments[0], arguments[1], arguments[2], Kind.valueOf(arguments[3]));
         } catch (Throwable t) {
             t.printStackTrace(System.err);
             Runtime.getRuntime().halt(1);
         }
     }
 
-    private static void run(String id, String directory, String peers, boolean onDisk) throws Exception {
+    private static void run(String id, String directory, String peers, Kind kind) throws Exception {
         BlockingQueue<String> requests = new ArrayBlockingQueue<>(1);
         ChildJvm.listenToParent(requests::add);
         Properties settings = new Properties();
@@ -84,7 +103,11 @@ public final class TableNode implements MetricsListener {
         settings.setProperty("zab.data-dir", directory);
         settings.setProperty("zab.peers", peers);
         settings.setProperty("zab.tls.enabled", "false");
-        Table table = onDisk ? new OnDiskTable() : new PlainTable(Path.of(directory + "-database"));
+        Table table = switch (kind) {
+            case PLAIN -> new PlainTable(Path.of(directory + "-database"));
+            case ROWS -> new OnDiskTable();
+            case FILES -> new FileTable();
+        };
 
         long read = ioCounter("rchar");
         long written = ioCounter("wchar");
@@ -106,6 +129,7 @@ public final class TableNode implements MetricsListener {
         return switch (request.get(0)) {
             case "write" -> write(Integer.parseInt(request.get(1)), Integer.parseInt(request.get(2)));
             case "generate" -> generate(Long.parseLong(request.get(1)));
+            case "query" -> query(Duration.parse(request.get(1)));
             case "status" -> status();
             case "checkpoint" ->
                 Waits.get(node.admin().takeSnapshot(Waits.LIMIT)).toString();
@@ -130,6 +154,17 @@ public final class TableNode implements MetricsListener {
         return secondsSince(began);
     }
 
+    private Query query(Duration atLeast) throws Exception {
+        long began = System.nanoTime();
+        Future<Integer> scans = Objects.requireNonNull(mount).query(files -> files.scan(atLeast), READY_LIMIT);
+        long writes = 0;
+        double slowest = 0;
+        for (; !scans.isDone(); writes++) {
+            slowest = Math.max(slowest, write(1, 1));
+        }
+        return new Query(secondsSince(began), Waits.get(scans), writes, slowest);
+    }
+
     private double generate(long rows) throws Exception {
         long began = System.nanoTime();
         propose(Table.generate(GENERATED_ROWS), rows / GENERATED_ROWS, GENERATING_IN_FLIGHT);
@@ -143,7 +178,7 @@ public final class TableNode implements MetricsListener {
             if (pending.size() == inFlight) {
                 Waits.get(pending.remove());
             }
-            pending.add(node.propose(command, Waits.LIMIT));
+            pending.add(mount == null ? node.propose(command, Waits.LIMIT) : mount.propose(command, Waits.LIMIT));
         }
         for (Future<?> proposal : pending) {
             Waits.get(proposal);

@@ -31,4 +31,22 @@ class RocksCommandTest {
                         "| Empty node: exports | 1 |",
                         "| Empty node: lost locks | 0 |");
     }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    void eachKindOfCopyIsMadeOnceAndAQueryCostsNoLock() {
+        StringWriter out = new StringWriter();
+        int status = new CommandLine(new RocksCommand())
+                .setOut(new PrintWriter(out, true))
+                .execute("--copies", "--mib=2", "--dir=" + Path.of("target", "smoke-rocksdb"));
+
+        assertThat(status).isZero();
+        assertThat(out.toString())
+                .contains(
+                        "| By rows: exports | 1 |",
+                        "| By files: exports | 1 |",
+                        "| Time by files / cp |",
+                        "| Query: lost locks | 0 |");
+    }
 }
