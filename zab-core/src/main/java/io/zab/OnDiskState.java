@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  * {@code restore} gets a new, open database. It may store rows in many steps, and the node then commits.
  *
  * <p><b>Views.</b> The node commits before it calls {@code snapshot}, {@link #replicaDigest} or a read. It needs a snapshot only
- * for a node that lacks the log, a backup, a confirming comparison or a repair. Snapshots and digests must omit the bookmark.
+ * for a node that lacks the log, a backup, a confirming comparison or a repair. A snapshot holds rows without the bookmark,
+ * or is {@link DatabaseFiles}. Digests must omit the bookmark.
  *
- * <p><b>Threading.</b> Only {@link #sync} and {@link Snapshot#writeTo} run beside the other methods, and never beside
+ * <p><b>Threading.</b> Only {@link #sync}, {@link Snapshot#writeTo} and a {@link QueryView} run beside the other methods, and never beside
  * {@code restore} or {@link #close}. A proposal's future may complete before the commit, because the log makes the write durable.
- * To query on another thread, open the view inside {@link Mount#read}, and take a permit there that {@code close} waits for. A view
- * that is opened elsewhere may show a partly restored database, even after {@link ZabNode#readBarrier()}.
+ * To query on another thread, use {@link Mount#query}. A view that is opened outside a query or a read
+ * may show a partly restored database, even after {@link ZabNode#readBarrier()}.
  * The {@code apply} of another mount must not read this state, which is ahead of it after a restart.
  *
  * <p><b>Exceptions.</b> If {@link #open} throws at a start, the start is refused. Any other exception from these four methods

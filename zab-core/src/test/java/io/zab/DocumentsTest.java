@@ -218,6 +218,7 @@ class DocumentsTest {
                 "zab-examples",
                 "zab-benchmarks",
                 "samples/replicated-state",
+                "samples/stores",
                 "samples/sqlite")) {
             if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {
                 continue;

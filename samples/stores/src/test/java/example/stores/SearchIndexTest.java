@@ -1,0 +1,57 @@
+package example.stores;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import example.stores.SearchIndex.Put;
+import io.zab.Backups;
+import io.zab.DatabaseFiles;
+import io.zab.Mount;
+import io.zab.ZabNodeBuilder;
+import io.zab.testkit.cluster.TestCluster;
+import io.zab.testkit.cluster.ZabCluster;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class SearchIndexTest {
+    static Mount<Put, Boolean, SearchIndex> addIndex(ZabNodeBuilder builder) {
+        var index = SearchIndex.newMount();
+        builder.dynamicMembership().mount(index);
+        return index;
+    }
+
+    @Test
+    @ZabCluster(factory = "addIndex")
+    void indexSurvivesACrashAndARestore(TestCluster<Mount<Put, Boolean, SearchIndex>> cluster) throws Exception {
+        cluster.get(1).propose(new Put("a", "red apples")).get();
+        cluster.get(2).propose(new Put("a", "green apples")).get();
+        assertFalse(cluster.get(3).propose(new Put("b".repeat(40_000), "pears")).get());
+
+        cluster.assertStateSurvivesCrash();
+        cluster.assertStateSurvivesRestore();
+        cluster.assertReplicasAgree();
+    }
+
+    @Test
+    @ZabCluster(factory = "addIndex")
+    void existingIndexIsSearchedOnEveryNode(TestCluster<Mount<Put, Boolean, SearchIndex>> cluster, @TempDir Path root)
+            throws Exception {
+        OldIndex.main(root.resolve("old").toString());
+        Backups.create(SearchIndex.newMount(), DatabaseFiles.ofClosed(root.resolve("old")), root.resolve("backup"));
+        cluster.restore(root.resolve("backup"));
+        cluster.get(2).propose(new Put("old1", "replaced")).get();
+        cluster.addObserver();
+
+        for (int id : cluster.ids()) {
+            var index = cluster.get(id);
+            assertEquals(
+                    List.of("old7"), index.query(state -> state.search("7")).get());
+            assertEquals(List.of(), index.query(state -> state.search("1")).get());
+        }
+        cluster.assertReplicasAgree();
+    }
+}
