@@ -33,6 +33,9 @@ groups:
         for: 15m
       - alert: ZabSnapshotsFailing
         expr: increase(zab_snapshots_seconds_count{outcome="failed"}[30m]) > 0
+      - alert: ZabFullCopyBlocked
+        expr: zab_copy_blocked == 1
+        for: 10m
       - alert: ZabBackupsFailing
         expr: increase(zab_backups_seconds_count{outcome="failed"}[30m]) > 0
       - alert: ZabBackupMissing

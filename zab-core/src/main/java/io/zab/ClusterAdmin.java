@@ -40,6 +40,14 @@ public interface ClusterAdmin {
     }
 
     /**
+     * Returns why this node may be unable to send a full copy of its {@linkplain OnDiskState database} to a new node, or null. The last
+     * copy failed, {@code sync} or {@code writeTo} hangs, or the disk lacks space. The node still serves.
+     */
+    default @Nullable String fullCopyProblem() {
+        return null;
+    }
+
+    /**
      * Returns the address of each of the {@link #members()} that listens: the one that it announced, or else the one in
      * this node's {@code peers(...)}.
      */

@@ -16,6 +16,11 @@ final class ApplyHealth {
     /** The priority of a peer whose state machine replays a long log, or was stalled recently. Configured priorities rank above it. */
     static final int RECOVERED = BLOCKED + 1;
 
+    /** The priority of a peer that cannot write a full copy of its database (rule D9). */
+    static final int CANNOT_EXPORT = RECOVERED + 1;
+
+    static final int HEALTHY = CANNOT_EXPORT + 1;
+
     /** How long a peer announces {@link #RECOVERED}, as a multiple of the disk-stall limit. */
     private static final int COOL_DOWN = 30;
 
@@ -23,6 +28,8 @@ final class ApplyHealth {
     private long stalledNanos;
     private long lastStalledAt;
     private int priority;
+    private @Nullable String exportProblem;
+    private long exportWantedUntil = Long.MIN_VALUE;
 
     ApplyHealth(PeerContext context) {
         this.context = context;
@@ -30,7 +37,7 @@ final class ApplyHealth {
     }
 
     private int configuredPriority() {
-        return Math.max(context.settings.priority(), RECOVERED + 1);
+        return Math.max(context.settings.priority(), HEALTHY);
     }
 
     /** Records the driver's report, and returns whether the priority has changed. */
@@ -54,7 +61,27 @@ final class ApplyHealth {
     }
 
     int priority() {
-        return context.catchUp.isActive() ? Math.min(priority, RECOVERED) : priority;
+        int ceiling = exportProblem == null ? priority : CANNOT_EXPORT;
+        return Math.min(priority, context.catchUp.isActive() ? RECOVERED : ceiling);
+    }
+
+    /** Like {@link #report}. */
+    boolean reportExport(@Nullable String problem) {
+        boolean changed = (problem == null) != (exportProblem == null);
+        exportProblem = problem;
+        return changed;
+    }
+
+    /** A sender has found no export for its receiver. */
+    void onExportWanted() {
+        exportWantedUntil = context.protocolNanos
+                + context.settings.timings().followerTimeout().toNanos();
+    }
+
+    /** Returns why a leader should give way to a {@link #HEALTHY} voter; null if no receiver waits in vain. */
+    @Nullable
+    String exportReason() {
+        return context.protocolNanos < exportWantedUntil ? exportProblem : null;
     }
 
     /** Returns why a leader should transfer leadership; null if it need not. */

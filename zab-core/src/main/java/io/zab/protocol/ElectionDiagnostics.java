@@ -18,6 +18,9 @@ final class ElectionDiagnostics {
         Membership membership = context.membership();
         String refused = context.election.rejectionReason();
         String rejection = refused == null ? "" : ". The last leader rejected this peer: " + refused;
+        if (refused != null && refused.startsWith(HistorySender.NO_SNAPSHOT) && hasEstablishedLeader(context)) {
+            return "this peer needs a full copy of the state" + rejection;
+        }
         if (!context.settings.listens() || !membership.hasVoterId(context.self)) {
             return "this peer is an observer and waits for an established leader; it is connected to peers "
                     + context.links.recentlyHeard(context.protocolNanos) + describeUnlinkedLeader(context) + rejection;
@@ -40,6 +43,11 @@ final class ElectionDiagnostics {
                 + (obstacle == null ? "" : ". This peer cannot form a cluster: " + obstacle)
                 + describeUnlinkedLeader(context)
                 + rejection;
+    }
+
+    private static boolean hasEstablishedLeader(PeerContext context) {
+        return context.links.listening().stream()
+                .anyMatch(link -> link.latest != null && link.latest.state() == PeerState.LEADING_ESTABLISHED);
     }
 
     /** Names the missing voters or, if enough are connected, the connected ones that hold up the election. */

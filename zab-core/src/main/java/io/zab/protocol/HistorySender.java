@@ -38,6 +38,9 @@ final class HistorySender {
      */
     private static final int COMMIT_MESSAGES_MAX = 32;
 
+    /** Receivers recognise this rejection by its text, which all versions send. */
+    static final String NO_SNAPSHOT = "there is no snapshot to send";
+
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
 
     private record Sent(Zxid end, int bytes, int weight, long atNanos) {}
@@ -323,6 +326,9 @@ final class HistorySender {
             }
             return;
         }
+        if (!(result instanceof ReadResult.SnapshotOpened)) {
+            context.applyHealth.onExportWanted();
+        }
         if (result instanceof ReadResult.ExportPending) {
             mode = Mode.AWAITING_EXPORT;
             exportPollAt = context.protocolNanos
@@ -330,8 +336,7 @@ final class HistorySender {
             return;
         }
         if (!(result instanceof ReadResult.SnapshotOpened opened)) {
-            fail("there is no snapshot to send"
-                    + (result instanceof ReadResult.Unavailable none ? ": " + none.why() : ""));
+            fail(NO_SNAPSHOT + (result instanceof ReadResult.Unavailable none ? ": " + none.why() : ""));
             return;
         }
         if (exportPollAt >= 0) {

@@ -90,10 +90,10 @@ final class LeaderTransfer {
         }
     }
 
-    /** Like {@link #beginToBestTarget}, but only to a follower whose state machine has caught up, and has not been stalled recently. */
-    void beginToHealthyTarget(String detail) {
+    /** Like {@link #beginToBestTarget}, but only to a follower whose {@link Links#applyRank} is above the given one. */
+    void beginToTargetAbove(int rank, String detail) {
         FollowerProgress best = target == null ? bestTarget() : null;
-        if (best != null && context.links.applyRank(best.peer) > ApplyHealth.RECOVERED) {
+        if (best != null && context.links.applyRank(best.peer) > rank) {
             begin(best, Reason.HANDED_OVER, detail);
         }
     }

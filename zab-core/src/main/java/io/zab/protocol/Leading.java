@@ -418,12 +418,24 @@ final class Leading extends PeerRole {
             return next.stays() ? broadcast.checkLeadership() : next;
         }
         awaitSlowDisk(followers.own(), context.diskWaitNanos());
+        String noExport = context.applyHealth.exportReason();
         for (FollowerProgress session : followers.all()) {
+            if (noExport != null && couldExport(session)) {
+                return Transition.look(context, Reason.SYNC_TIMEOUT, noExport);
+            }
             if (session.isAwaitingExport()) {
                 synchronisation.recordProgressOf(session);
             }
         }
         return synchronisation.hasBegun() ? synchronisation.checkTimeout() : discovery.checkTimeout();
+    }
+
+    /** Whether this follower could lead instead, and send the copy that a quorum lacks (rule D9). */
+    private boolean couldExport(FollowerProgress session) {
+        return session != followers.own()
+                && followers.isVoter(session)
+                && session.match.equals(context.history.last())
+                && context.links.applyRank(session.peer) == ApplyHealth.HEALTHY;
     }
 
     @Override

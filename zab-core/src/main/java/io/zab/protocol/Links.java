@@ -118,12 +118,11 @@ final class Links {
     }
 
     /**
-     * Ranks a peer's state machine: {@link ApplyHealth#BLOCKED}, {@link ApplyHealth#RECOVERED}, or one above that if it
-     * is healthy.
+     * Ranks a peer's state machine, from {@link ApplyHealth#BLOCKED} to {@link ApplyHealth#HEALTHY}.
      */
     int applyRank(PeerId peer) {
         Link link = links.get(peer);
-        int healthy = ApplyHealth.RECOVERED + 1;
+        int healthy = ApplyHealth.HEALTHY;
         return link == null || link.latest == null
                 ? healthy
                 : Math.min(healthy, link.latest.own().priority());

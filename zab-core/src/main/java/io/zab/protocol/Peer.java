@@ -405,6 +405,13 @@ public final class Peer {
         }
     }
 
+    /** Reports why this node cannot write a full copy of its database, or null if it can (rule D9). */
+    public void exportBlocked(@Nullable String problem) {
+        if (context.applyHealth.reportExport(problem) && role.role() != Role.STOPPED) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
     /** Reports whether the application's state is considered wrong. The peer then sends its log, but no snapshot (rule C7). */
     public void setOutOfService(boolean outOfService) {
         context.outOfService = outOfService;

@@ -265,7 +265,7 @@ final class Node implements ZabNode, DriverControl {
                 .outOfServiceReason()
                 .filter(reason -> own.ready().ok())
                 .map(reason -> new NodeHealth(own.live(), NodeHealth.Check.failed(reason), own.safeToRestart()))
-                .orElseGet(() -> withIncompleteReason(own));
+                .orElseGet(() -> withNote(withNote(own, admin.incompleteReason()), admin.fullCopyProblem()));
     }
 
     @Nullable
@@ -274,14 +274,11 @@ final class Node implements ZabNode, DriverControl {
         return problem == null ? null : scope.board().nameSettings(problem);
     }
 
-    private NodeHealth withIncompleteReason(NodeHealth own) {
-        String incomplete = scope.board().incompleteReason();
-        return incomplete == null || !own.ready().ok()
+    private static NodeHealth withNote(NodeHealth own, @Nullable String note) {
+        return note == null || !own.ready().ok()
                 ? own
                 : new NodeHealth(
-                        own.live(),
-                        NodeHealth.Check.passed(own.ready().reason() + "; " + incomplete),
-                        own.safeToRestart());
+                        own.live(), NodeHealth.Check.passed(own.ready().reason() + "; " + note), own.safeToRestart());
     }
 
     @Override

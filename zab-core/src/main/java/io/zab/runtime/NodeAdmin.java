@@ -65,6 +65,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+    public @Nullable String fullCopyProblem() {
+        return board.copyProblem();
+    }
+
+    @Override
     public @Nullable String clusterId() {
         PeerStatus status = board.peer();
         return status.bootstrapped() ? String.valueOf(status.clusterId()) : null;

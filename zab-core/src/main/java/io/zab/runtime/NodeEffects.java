@@ -312,7 +312,8 @@ final class NodeEffects implements Effects {
         roleSinceNanos = now;
         String often = to == Role.LOOKING ? flapDetector.recordLoss(reason, now) : null;
         if (often != null) {
-            scope.log().warnRateLimited("leader losses", often);
+            String rejected = "the leader keeps rejecting this node: " + change.detail();
+            scope.log().warnRateLimited("leader losses", reason == Reason.REFUSED_BY_LEADER ? rejected : often);
         }
         scope.board().add(change);
         events.add(listener -> listener.onRoleChange(change));

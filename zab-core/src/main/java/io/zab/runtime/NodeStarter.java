@@ -30,6 +30,7 @@ import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.apply.ApplyProgress;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.Completions;
+import io.zab.runtime.apply.ExportHealth;
 import io.zab.runtime.apply.ReadRunner;
 import io.zab.runtime.apply.SnapshotPolicy;
 import io.zab.runtime.apply.StallChecks;
@@ -329,8 +330,11 @@ public final class NodeStarter {
         store.exports().onDemand(apply::wake);
         var backups = new OnlineBackups(applier, runner, callbacks, config.diskReserveBytes(), scope);
         var queries = new Queries(table.views(), callbacks, requests.exceptions(), scope);
+        ExportHealth exports = database == null
+                ? null
+                : new ExportHealth(views.jobs, files, database::keptLogBytes, config.timeouts(), scope);
         return new StateMachines(
-                table, apply, views, backups, new CheckRequests(context, replicas, callbacks), queries);
+                table, apply, views, backups, new CheckRequests(context, replicas, callbacks), queries, exports);
     }
 
     private MountGate gate(ApplyProgress progress) {
@@ -421,7 +425,6 @@ public final class NodeStarter {
         Duration heartbeat = config.timeouts().heartbeat();
         StallChecks stalls = new StallChecks(
                 machines.apply().progress(),
-                machines.views().exportProgress(),
                 timings.applyStall(),
                 timings.diskStall(),
                 heartbeat,
@@ -433,6 +436,9 @@ public final class NodeStarter {
             membership.update(board.peer(), next);
             clusterIdWatch.update(peer, next, endpoint);
             payloadLimit.update(peer, next, System.nanoTime());
+            if (machines.exports() != null) {
+                peer.exportBlocked(machines.exports().check(System.nanoTime()));
+            }
         };
         var status = new StatusPublisher(peer, effects, stalls, onStatus, parts.callbacks(), mountEvents, scope);
         OpenRequests requests = new OpenRequests(parts.inflight(), parts.reads(), effects);

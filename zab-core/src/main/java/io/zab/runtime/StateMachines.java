@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.apply.ExportHealth;
 import io.zab.runtime.apply.ViewDriver;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.compare.CheckRequests;
@@ -9,6 +10,7 @@ import io.zab.runtime.query.Queries;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a node that calls its state machines. */
 record StateMachines(
@@ -17,7 +19,8 @@ record StateMachines(
         ViewDriver views,
         OnlineBackups backups,
         CheckRequests checks,
-        Queries queries) {
+        Queries queries,
+        @Nullable ExportHealth exports) {
     /** Returns the temporary threads that may still be running. Each group is listed only when the stream reaches it. */
     Stream<Thread> threads() {
         return Stream.<Supplier<List<Thread>>>of(

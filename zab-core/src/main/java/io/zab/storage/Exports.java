@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The full snapshot that a node sends in place of its checkpoint (rule D5). It is written only while a receiver waits, is shared by
- * all receivers, and never becomes the base. Thread-safe.
+ * The full snapshot that a node sends in place of its checkpoint (rule D5). It is written when a receiver waits or the last one
+ * failed, is shared by all receivers, and never becomes the base. Thread-safe.
  *
  * <p>The log thread serves the senders. The apply thread calls {@link #begin} when it is told of a demand, and any one thread then
  * writes the file and calls {@link #finish} or {@link #fail}.
@@ -22,6 +22,7 @@ public final class Exports implements AutoCloseable {
     private static final int DEMAND_SECONDS = 2;
 
     private static final int BACK_OFF_SECONDS = 10;
+    private static final int DOUBLINGS_MAX = 5;
     private static final int IDLE_SECONDS = 600;
 
     private final Disk disk;
@@ -30,13 +31,15 @@ public final class Exports implements AutoCloseable {
     private final AtomicInteger demandSeconds = new AtomicInteger();
 
     /** The position of the file that is being written or is ready. */
-    private @Nullable Zxid position;
+    private volatile @Nullable Zxid position;
     /** Whether the file that is being written must not be sent. */
     private boolean dropped;
 
     private @Nullable SnapshotOutput writing;
     private @Nullable Ready ready;
-    private String failure = "";
+    private volatile @Nullable String failure;
+    private int failures;
+    private int retrySeconds;
     private int backOffSeconds;
     private boolean closed;
 
@@ -66,6 +69,16 @@ public final class Exports implements AutoCloseable {
     /** Returns whether a receiver waits, and no export is being written. */
     public boolean isWanted() {
         return demandSeconds.get() > 0;
+    }
+
+    /** Returns why the last export failed, until one succeeds or the state is replaced. Never blocks. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** Returns whether an export takes space on the disk. Never blocks. */
+    public boolean hasFile() {
+        return position != null;
     }
 
     /** Reserves the file for the state at this position. */
@@ -107,13 +120,18 @@ public final class Exports implements AutoCloseable {
             throw e;
         }
         writing = null;
+        failure = null;
     }
 
     /** Deletes the incomplete file. Returns whether the export was still needed; senders are then refused for a while. */
     public synchronized boolean fail(Throwable cause) {
         boolean needed = !dropped && !closed;
-        failure = "the full copy of the state could not be written: " + cause;
-        backOffSeconds = needed ? BACK_OFF_SECONDS : 0;
+        if (needed) {
+            failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
+            failure = "the full copy of the state could not be written: " + cause;
+            backOffSeconds = BACK_OFF_SECONDS;
+            retrySeconds = BACK_OFF_SECONDS << failures;
+        }
         writing = null;
         try {
             delete();
@@ -126,6 +144,7 @@ public final class Exports implements AutoCloseable {
     /** Ends the export, because the state that it was taken from is wrong or has been replaced. */
     public synchronized void drop() throws IOException {
         dropped = true;
+        failure = null;
         if (ready != null) {
             delete();
         }
@@ -156,14 +175,18 @@ public final class Exports implements AutoCloseable {
             ready.idleSeconds = 0;
             return new ReadResult.SnapshotOpened(ready.chunks.header(), ready.file.size());
         }
-        if (backOffSeconds > 0) {
+        if (failure != null && backOffSeconds > 0) {
             return new ReadResult.Unavailable(failure);
         }
+        demand();
+        return new ReadResult.ExportPending();
+    }
+
+    private void demand() {
         if (position == null) {
             demandSeconds.set(DEMAND_SECONDS);
             onDemand.run();
         }
-        return new ReadResult.ExportPending();
     }
 
     /** Returns null if that export is not open. */
@@ -199,6 +222,9 @@ public final class Exports implements AutoCloseable {
     synchronized void onSecond(boolean diskHasSpace) throws IOException {
         demandSeconds.updateAndGet(left -> Math.max(0, left - 1));
         backOffSeconds = Math.max(0, backOffSeconds - 1);
+        if (failure != null && --retrySeconds <= 0) {
+            demand(); // No receiver asks a follower, and only a success lets it take over from a leader that fails too.
+        }
         if (ready != null
                 && ready.readers <= 0
                 && ++ready.idleSeconds >= (diskHasSpace ? IDLE_SECONDS : BACK_OFF_SECONDS)) {

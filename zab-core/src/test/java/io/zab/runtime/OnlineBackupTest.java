@@ -219,10 +219,10 @@ class OnlineBackupTest extends BackupFixture {
     }
 
     @Test
-    void stateMachineThatCannotTakeAViewStopsTheNode() {
+    void stateMachineThatCannotTakeAViewFailsOnlyTheBackup() {
         Running source = startWith(null);
 
-        assertThatThrownBy(() -> source.backUp(file)).hasCauseInstanceOf(NodeClosedException.class);
-        assertThatThrownBy(source.node().readBarrier()::join).hasMessageContaining("while taking a snapshot");
+        assertThatThrownBy(() -> source.backUp(file)).hasMessageContaining("snapshot() failed");
+        source.write("still serving");
     }
 }

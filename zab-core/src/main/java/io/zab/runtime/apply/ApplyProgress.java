@@ -4,7 +4,7 @@ import io.zab.runtime.admission.ApplyCosts;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the apply thread is doing and how much it has left, for other threads to read. An export reports its steps alike. */
+/** What the apply thread is doing and how much it has left, for other threads to read. */
 public final class ApplyProgress {
     /** A new transaction's duration has this share in the mean. */
     private static final int SMOOTHING = 32;

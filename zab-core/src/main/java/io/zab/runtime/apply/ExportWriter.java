@@ -26,9 +26,6 @@ final class ExportWriter {
     private final NodeStore files;
     private final NodeLog log;
 
-    /** Each chunk counts as a step, so only an export that writes nothing is stalled. */
-    final ApplyProgress chunks = new ApplyProgress();
-
     /** What the last attempt had written when it ran out of space, and when. One export runs at a time. */
     private volatile long lackingBytes;
 
@@ -42,7 +39,7 @@ final class ExportWriter {
 
     /** Takes the views, and returns the task that writes them. Apply thread. */
     Runnable capture(SnapshotHeader header, ViewJobs.Job job) {
-        Snapshot view = runner.snapshot(header.zxid(), job.views);
+        Snapshot view = runner.copy(job.views);
         int format = runner.snapshotFormat();
         files.store().exports().begin(header.zxid());
         return () -> write(header, format, view, job);
@@ -55,18 +52,12 @@ final class ExportWriter {
         Exports exports = files.store().exports();
         long began = System.nanoTime();
         log.info("writing a full copy of the state at " + header.zxid()
-                + " for a peer that the log cannot bring up to date");
+                + (exports.failure() == null ? " for a peer that the log cannot bring up to date" : " again"));
         try {
             Progress progress = new Progress(header.zxid());
-            ViewOutput.Check cancel = () -> {
-                job.run();
-                exports.requireCurrent();
-                chunks.onBusy();
-            };
-            chunks.onBusy();
             long bytes;
             try (OutputStream file = exports.write(header, format)) {
-                bytes = ViewOutput.writeView(view, file, cancel, progress);
+                bytes = ViewOutput.writeView(view, file, job.and(exports::requireCurrent), progress);
             }
             exports.finish();
             log.info("wrote the full copy at " + header.zxid() + ": " + (bytes >> 20) + " MiB in "
@@ -75,21 +66,19 @@ final class ExportWriter {
             if (exports.fail(t) && !job.isCancelled()) {
                 log.warn(
                         "the full copy at " + header.zxid()
-                                + " could not be written, so the peer cannot catch up yet. The copy"
-                                + " needs free space for the whole state. Check the disk and writeTo; this node retries",
+                                + " could not be written, so another voter must send it. The copy needs free space for"
+                                + " the whole state. Check the disk, snapshot() and writeTo; this node retries",
                         t);
             }
         } finally {
-            chunks.onIdle();
             files.users().leave();
         }
     }
 
-    /** Runs once per MiB. An export frees no log, so it must leave the log and the live database more than the reserve. */
+    /** Runs once per MiB. */
     private final class Progress implements ViewOutput.Check {
         private final Zxid position;
-        private final long floorBytes =
-                Math.min(2 * files.space().resumeBytes(), files.space().latest().usableBytes() / 2);
+        private final long floorBytes = files.space().exportReserveBytes();
         private long bytes;
         private long reportedNanos = System.nanoTime();
 

@@ -16,6 +16,7 @@ import io.zab.storage.Store;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -90,8 +91,21 @@ public final class StateMachineRunner {
     }
 
     /** Captures the state after {@code zxid}. The caller must close the group, unless this throws. */
-    public Snapshot snapshot(Zxid zxid, OpenViews.Group group) {
-        return capture(zxid, () -> machines.snapshot(group));
+    Snapshot snapshot(Zxid zxid, OpenViews.Group group) {
+        return database().mount() != MountedDatabase.NO_MOUNT
+                ? copy(group)
+                : capture(zxid, () -> machines.snapshot(group));
+    }
+
+    /** Like {@link #snapshot}, but a failure only makes the view throw, so that the node goes on (rule D9). */
+    public Snapshot copy(OpenViews.Group group) {
+        try {
+            return Objects.requireNonNull(machines.snapshot(group), "it returned null");
+        } catch (Throwable t) {
+            return out -> {
+                throw new IOException("snapshot() failed: " + t, t);
+            };
+        }
     }
 
     /** Like {@link #snapshot}, for a view of format 5. */

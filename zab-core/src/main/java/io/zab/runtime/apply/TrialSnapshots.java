@@ -52,7 +52,10 @@ final class TrialSnapshots {
                     tasks.add(() -> write(name, view, job));
                     job.tried.add(machine.mount().id());
                 } catch (Throwable t) {
-                    log.error(name + " failed. The node will stop when a real snapshot is due. Fix snapshot()", t);
+                    String effect = machine.mount().id() == machines.database().mount()
+                            ? "The node can write no full copy and no backup"
+                            : "The node will stop when a real snapshot is due";
+                    log.error(name + " failed. " + effect + ". Fix snapshot()", t);
                 }
             }
         }

@@ -46,11 +46,6 @@ public final class ViewDriver implements ApplyControl.Driver {
         policy.onSnapshot(runner.stateBytes());
     }
 
-    /** Any thread. */
-    public ApplyProgress exportProgress() {
-        return exports.chunks;
-    }
-
     @Override
     public boolean isAhead() {
         return runner.database().isAhead();

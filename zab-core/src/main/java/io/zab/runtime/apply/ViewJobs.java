@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ public final class ViewJobs {
     private final NodeLog log;
     private final Queue<Job> running = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
+
+    /** Counts the jobs and the chunks that they write. */
+    final AtomicLong steps = new AtomicLong();
+
     private long startedNanos;
 
     ViewJobs(OpenViews openViews, NodeLog log) {
@@ -58,6 +63,7 @@ public final class ViewJobs {
 
         @Override
         public void run() throws IOException {
+            steps.incrementAndGet();
             views.requireNotCancelled();
             if (closed || thread == null) {
                 throw new IOException(closed ? "the node is closing" : "no thread could be started");
@@ -88,6 +94,7 @@ public final class ViewJobs {
         }
         startedNanos = System.nanoTime();
         job.thread = Threads.daemon(log.threadName("snapshot"), body);
+        steps.incrementAndGet();
         running.add(job);
         try {
             job.thread.start();

@@ -3,7 +3,6 @@ package io.zab.runtime.backup;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
-import io.zab.Reason;
 import io.zab.Snapshot;
 import io.zab.ZabException;
 import io.zab.Zxid;
@@ -12,7 +11,6 @@ import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.mount.OpenViews;
-import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
@@ -22,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -109,13 +106,7 @@ public final class OnlineBackups {
         if (header == null) {
             return null;
         }
-        try {
-            return new View(header, runner.snapshotFormat(), runner.snapshot(header.zxid(), views));
-        } catch (StateMachineFailure e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            scope.stop().stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause);
-            throw new NodeClosedException(NOT_WRITTEN + e.getMessage());
-        }
+        return new View(header, runner.snapshotFormat(), runner.copy(views));
     }
 
     private NodeClosedException closedException() {

@@ -81,6 +81,11 @@ public final class DiskSpace {
         return Math.min(reserveBytes, usable()) / 2;
     }
 
+    /** An export frees no log, so it must leave the log and the live database more than the reserve. Any thread. */
+    public long exportReserveBytes() {
+        return Math.min(2 * resumeBytes(), latest.usableBytes() / 2);
+    }
+
     /** Throws if fewer than {@code bytes} are free. Any thread. */
     public void require(long bytes) throws IOException {
         long usable = usable();

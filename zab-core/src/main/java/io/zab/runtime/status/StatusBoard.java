@@ -53,6 +53,7 @@ public final class StatusBoard {
     private volatile Standing standing = Standing.SERVING;
     private volatile @Nullable String suspended;
     private volatile @Nullable String incomplete;
+    private volatile @Nullable String copyProblem;
     private volatile String progress = "";
     private volatile @Nullable Throwable failure;
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
@@ -208,6 +209,14 @@ public final class StatusBoard {
     public boolean isReplaying() {
         PeerStatus peer = published.peer;
         return !peer.ready() && suspended == null && applied.isBefore(peer.committed());
+    }
+
+    public void publishCopyProblem(@Nullable String problem) {
+        copyProblem = problem;
+    }
+
+    public @Nullable String copyProblem() {
+        return copyProblem;
     }
 
     public @Nullable String incompleteReason() {

@@ -15,7 +15,6 @@ class ApplyStallChecksTest {
     private final List<String> warnings = new ArrayList<>();
     private final StallChecks monitor = new StallChecks(
             progress,
-            new ApplyProgress(),
             Duration.ofSeconds(3),
             Duration.ofSeconds(1),
             Duration.ofNanos(STEP),

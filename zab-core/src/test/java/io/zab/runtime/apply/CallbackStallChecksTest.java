@@ -23,12 +23,7 @@ class CallbackStallChecksTest {
             new Permits(10, 1000, SECOND, System::nanoTime),
             new NodeLog("test", PeerId.of(1)));
     private final StallChecks monitor = new StallChecks(
-            new ApplyProgress(),
-            new ApplyProgress(),
-            Duration.ofSeconds(3),
-            SECOND,
-            SECOND,
-            (kind, text) -> warnings.add(text));
+            new ApplyProgress(), Duration.ofSeconds(3), SECOND, SECOND, (kind, text) -> warnings.add(text));
     private long now;
 
     private void spend(int checks, Duration each) {

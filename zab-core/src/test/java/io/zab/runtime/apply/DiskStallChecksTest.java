@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 class DiskStallChecksTest {
     private final StallChecks disk = new StallChecks(
             new ApplyProgress(),
-            new ApplyProgress(),
             Duration.ofSeconds(3),
             Duration.ofSeconds(1),
             Duration.ofSeconds(1),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
+import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.message.BootId;
 import io.zab.message.StorageId;
@@ -27,7 +28,6 @@ import io.zab.storage.disk.InMemoryDisk;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
@@ -43,13 +43,14 @@ class ExportWriterTest {
     private static final int MIB = 1 << 20;
     private static final int STATE_MIB = 20;
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final long LIMIT_MINUTES = StallChecks.EXPORT_LIMIT.toMinutes();
+    private static final long LIMIT_MINUTES = 5 * ExportHealth.STALL_TIMEOUTS;
 
     private final InMemoryDisk disk = new InMemoryDisk();
     private final FakeStore store = new FakeStore();
-    private final List<String> warnings = new ArrayList<>();
+    private StatusBoard board;
+    private long databaseBytes;
     private DiskStore files;
-    private StallChecks monitor;
+    private ExportHealth monitor;
     private ViewDriver snapshots;
     private Runnable beforeEachMib = () -> {};
     private int writtenMib;
@@ -83,21 +84,21 @@ class ExportWriterTest {
         StoreUsers users = new StoreUsers();
         Mailbox<Input> protocol = new Mailbox<>();
         NodeLog log = new NodeLog("test", SELF);
-        StatusBoard board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
+        board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
         MountTable machines = new MountTable(stateMachine, List.of(), active -> {});
+        var parts = new NodeStore(store, users, new DiskSpace(store, MIB, Scopes.of(protocol, board, log)));
         snapshots = new ViewDriver(
                 new Applier(SELF, new BootId(new UUID(1, 1)), null),
                 new StateMachineRunner(machines, store, users, log, zxid -> {}),
-                new NodeStore(store, users, new DiskSpace(store, MIB, Scopes.of(protocol, board, log))),
+                parts,
                 SnapshotPolicy.exactly(1, Long.MAX_VALUE),
                 Scopes.of(protocol, board, log));
-        monitor = new StallChecks(
-                new ApplyProgress(),
-                snapshots.exportProgress(),
-                MINUTE,
-                MINUTE,
-                MINUTE,
-                (kind, text) -> warnings.add(text));
+        monitor = new ExportHealth(
+                snapshots.jobs,
+                parts,
+                () -> databaseBytes,
+                new Timeouts(MINUTE, MINUTE.multipliedBy(5), MINUTE.multipliedBy(4)),
+                Scopes.of(protocol, board, log));
     }
 
     @AfterEach
@@ -123,11 +124,11 @@ class ExportWriterTest {
         return writtenMib;
     }
 
-    private long passMinutes(long minutes) {
-        long stalled = 0;
+    private String passMinutes(long minutes) {
+        String stalled = null;
         for (int i = 0; i < minutes; i++) {
             now += MINUTE.toNanos();
-            stalled = monitor.measure(now);
+            stalled = monitor.check(now);
         }
         return stalled;
     }
@@ -154,19 +155,24 @@ class ExportWriterTest {
         startExport();
         waiting.acquire();
 
-        assertThat(passMinutes(LIMIT_MINUTES + 1)).isEqualTo(StallChecks.EXPORT_LIMIT.toNanos());
-        assertThat(monitor.isStateMachineStalled()).isTrue();
-        assertThat(monitor.check(PeerStatuses.looking(), now).notReadyReason()).contains("stalled: writeTo");
-        assertThat(warnings).singleElement().asString().contains("ExportWriterTest");
+        assertThat(passMinutes(LIMIT_MINUTES + 1)).contains("no progress").isEqualTo(board.copyProblem());
 
         for (int i = 1; i < STATE_MIB; i++) {
             goOn.release();
             waiting.acquire();
-            assertThat(passMinutes(LIMIT_MINUTES)).isZero();
+            assertThat(passMinutes(LIMIT_MINUTES)).isNull();
         }
         goOn.release();
         awaitExport();
-        assertThat(passMinutes(2 * LIMIT_MINUTES)).isZero();
-        assertThat(monitor.check(PeerStatuses.looking(), now)).isEqualTo(PeerStatuses.looking());
+        assertThat(passMinutes(2 * LIMIT_MINUTES)).isNull();
+        assertThat(board.copyProblem()).isNull();
+    }
+
+    @Test
+    void databaseLargerThanTheFreeSpaceOnlyWarns() {
+        databaseBytes = Long.MAX_VALUE;
+
+        assertThat(monitor.check(now)).isNull();
+        assertThat(board.copyProblem()).contains("may not fit");
     }
 }

@@ -118,6 +118,10 @@ final class OperatedRun extends ThreadedRun {
             case WRONG_VOTER -> repairs.outvote(voter, choices);
             case WRONG_OBSERVER -> repairs.outvoteAndRepair(observer, choices);
             case HUNG_OBSERVER -> hangObserver(observer, correctVoterOtherThan(voter), choices);
+            case DATABASE_THROWS, DATABASE_HANGS -> {
+                repairs.repairWrongNode();
+                DatabaseFaults.inject(this, voter, operation, choices);
+            }
             case COMPARE -> repairs.compare(any);
             case REPAIR -> repairs.repair(any, choices.nextBoolean());
             case RESIZE -> resizes.resize(voter, choices);
@@ -159,7 +163,7 @@ final class OperatedRun extends ThreadedRun {
         serve();
     }
 
-    private void replaceObserver(int id, SplittableRandom choices) {
+    void replaceObserver(int id, SplittableRandom choices) {
         if (incarnations.containsKey(id)) {
             kill(id);
             load(choices);

@@ -54,7 +54,9 @@ record Operation(Kind kind, int node, int variant) {
         UNDO_MOUNT,
         STALE_LIST,
         SMALL_CANARY,
-        SMALL_HEAPS;
+        SMALL_HEAPS,
+        DATABASE_THROWS,
+        DATABASE_HANGS;
 
         static Set<Kind> faults() {
             return EnumSet.range(RESTART, EXECUTOR_ENDS);

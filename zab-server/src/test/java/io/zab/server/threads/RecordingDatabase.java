@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * wrong position, which {@link ApplyOrderCheck} reports.
  */
 final class RecordingDatabase implements OnDiskStateMachine {
-    private enum Call {
+    enum Call {
         OPEN,
         APPLY,
         COMMIT,
@@ -46,6 +48,7 @@ final class RecordingDatabase implements OnDiskStateMachine {
     private final int paddingBytes;
 
     private final AtomicInteger backgroundCalls = new AtomicInteger();
+    final Map<Call, Runnable> faults = new ConcurrentHashMap<>();
     private volatile Path file;
     private volatile Commit committed = NONE;
     private volatile long storedNumber;
@@ -68,6 +71,7 @@ final class RecordingDatabase implements OnDiskStateMachine {
             default -> {}
         }
         check(backgroundCalls.get() == 0 || (call != Call.RESTORE && call != Call.CLOSE), call, "in use");
+        faults.getOrDefault(call, () -> {}).run();
     }
 
     private void check(boolean holds, Call call, String state) {

@@ -6,6 +6,7 @@ import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.model.Violation;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Simulates the thread that writes an export. In some runs that takes longer than every timeout. */
 final class SimExports {
@@ -32,6 +33,11 @@ final class SimExports {
 
     void drop() throws IOException {
         exports.drop();
+        report(null);
+    }
+
+    private void report(@Nullable String problem) {
+        process.input(watched -> watched.peer().exportBlocked(problem));
     }
 
     void start(SnapshotHeader header, SimMounts.View view, Runnable then) {
@@ -55,6 +61,7 @@ final class SimExports {
                 Environment.Work.SNAPSHOT,
                 () -> process.onDisk(() -> {
                     write(header, view);
+                    report(exports.failure());
                     then.run();
                 }));
     }

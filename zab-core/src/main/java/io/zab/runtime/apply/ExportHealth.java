@@ -1,0 +1,69 @@
+package io.zab.runtime.apply;
+
+import io.zab.Timeouts;
+import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.StallClock;
+import io.zab.runtime.log.NodeStore;
+import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.support.Nanos;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Notices that a node cannot write a full copy of its database (rule D9). The node stays ready. Protocol thread. */
+public final class ExportHealth {
+    /** In follower timeouts. A view that is only slow costs at most a leadership transfer, and goes on. */
+    static final int STALL_TIMEOUTS = 30;
+
+    private final ViewJobs jobs;
+    private final NodeStore files;
+    private final LongSupplier databaseBytes;
+    private final NodeScope scope;
+    private final StallClock clock;
+    private boolean lackedSpace;
+
+    public ExportHealth(
+            ViewJobs jobs, NodeStore files, LongSupplier databaseBytes, Timeouts timeouts, NodeScope scope) {
+        this.jobs = jobs;
+        this.files = files;
+        this.databaseBytes = databaseBytes;
+        this.scope = scope;
+        this.clock = new StallClock(
+                Nanos.of(timeouts.followerTimeout().multipliedBy(STALL_TIMEOUTS)),
+                timeouts.heartbeat().toNanos());
+    }
+
+    /** Publishes any problem. Returns why an export fails or hangs, or null. */
+    public @Nullable String check(long now) {
+        List<Thread> threads = jobs.threads();
+        if (clock.advance(!threads.isEmpty(), jobs.steps.get(), now)) {
+            scope.log().warnRateLimited("view stall", describeStall() + ". " + BlockedCalls.describe(threads.get(0)));
+        }
+        String problem =
+                clock.isStalled() ? describeStall() : files.store().exports().failure();
+        scope.board().publishCopyProblem(problem != null ? problem : checkSpace());
+        return problem;
+    }
+
+    private String describeStall() {
+        return "sync or writeTo has made no progress for " + clock.nanos() / 1_000_000_000
+                + " s, so this node sends no full copy and takes no checkpoints";
+    }
+
+    /** This only warns, because a copy may be much smaller than the database's files. */
+    private @Nullable String checkSpace() {
+        long needed = databaseBytes.getAsLong();
+        long free = files.space().latest().usableBytes() - files.space().exportReserveBytes();
+        boolean warned = lackedSpace;
+        lackedSpace = needed > free && !files.store().exports().hasFile();
+        if (!lackedSpace) {
+            return null;
+        }
+        String text = "a full copy for a new node may not fit: the database has " + (needed >> 20)
+                + " MiB, and the disk has " + (free >> 20) + " MiB for it. Add disk space";
+        if (!warned) {
+            scope.log().warnRateLimited("copy space", text);
+        }
+        return text;
+    }
+}
