@@ -21,9 +21,7 @@ paths:
       x-right: nothing
       security: []
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+        '200': {$ref: '#/components/responses/Health'}
         '503':
           description: The check failed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
@@ -35,9 +33,7 @@ paths:
       x-right: nothing
       security: []
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+        '200': {$ref: '#/components/responses/Health'}
         '503':
           description: The check failed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
@@ -49,9 +45,7 @@ paths:
       x-right: nothing
       security: []
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+        '200': {$ref: '#/components/responses/Health'}
         '503':
           description: The check failed.
           content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
@@ -84,9 +78,7 @@ paths:
       tags: [cluster]
       x-right: read_or_admin
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Members'}}}
+        '200': {$ref: '#/components/responses/Members'}
         default: {$ref: '#/components/responses/Failure'}
     post:
       operationId: changeVoters
@@ -99,9 +91,7 @@ paths:
         - $ref: '#/components/parameters/settingsUpdated'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Members'}}}
+        '200': {$ref: '#/components/responses/Members'}
         default: {$ref: '#/components/responses/Failure'}
   /leader:
     post:
@@ -139,9 +129,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Comparison'}}}
+        '200': {$ref: '#/components/responses/Comparison'}
         default: {$ref: '#/components/responses/Failure'}
   /replicas/snapshot:
     post:
@@ -168,9 +156,7 @@ paths:
         - $ref: '#/components/parameters/force'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Comparison'}}}
+        '200': {$ref: '#/components/responses/Comparison'}
         default: {$ref: '#/components/responses/Failure'}
   /backup:
     post:
@@ -274,9 +260,7 @@ paths:
         - $ref: '#/components/parameters/wait'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
+        '200': {$ref: '#/components/responses/LockRequest'}
         '202':
           description: The request is still queued. Renew it within its ttl.
           content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
@@ -292,9 +276,7 @@ paths:
         - $ref: '#/components/parameters/request'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
+        '200': {$ref: '#/components/responses/LockRequest'}
         '202':
           description: The request is still queued. Renew it within its ttl.
           content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
@@ -309,9 +291,7 @@ paths:
         - $ref: '#/components/parameters/request'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
+        '200': {$ref: '#/components/responses/LockRequest'}
         default: {$ref: '#/components/responses/Failure'}
   /holds/{name}:
     get:
@@ -338,9 +318,7 @@ paths:
         - $ref: '#/components/parameters/token'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Release'}}}
+        '200': {$ref: '#/components/responses/Release'}
         default: {$ref: '#/components/responses/Failure'}
   /jobs:
     get:
@@ -381,9 +359,7 @@ paths:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/JobName'}}}
+        '200': {$ref: '#/components/responses/JobName'}
         default: {$ref: '#/components/responses/Failure'}
   /jobs/{name}/trigger:
     post:
@@ -395,9 +371,7 @@ paths:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/JobName'}}}
+        '200': {$ref: '#/components/responses/JobName'}
         default: {$ref: '#/components/responses/Failure'}
   /jobs/{name}/pause:
     post:
@@ -409,9 +383,7 @@ paths:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/JobName'}}}
+        '200': {$ref: '#/components/responses/JobName'}
         default: {$ref: '#/components/responses/Failure'}
   /jobs/{name}/resume:
     post:
@@ -423,9 +395,7 @@ paths:
         - $ref: '#/components/parameters/name'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/JobName'}}}
+        '200': {$ref: '#/components/responses/JobName'}
         default: {$ref: '#/components/responses/Failure'}
   /jobs/{name}/runs/{token}:
     delete:
@@ -438,9 +408,7 @@ paths:
         - $ref: '#/components/parameters/token'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Release'}}}
+        '200': {$ref: '#/components/responses/Release'}
         default: {$ref: '#/components/responses/Failure'}
   /queues/{name}:
     post:
@@ -456,9 +424,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
     get:
       operationId: getQueue
@@ -500,9 +466,7 @@ paths:
         - $ref: '#/components/parameters/receipt'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
   /queues/{name}/nack/{receipt}:
     post:
@@ -517,9 +481,7 @@ paths:
         - $ref: '#/components/parameters/cause'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
   /queues/{name}/extend/{receipt}:
     post:
@@ -533,9 +495,7 @@ paths:
         - $ref: '#/components/parameters/lease'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
   /queues/{name}/dead:
     get:
@@ -564,9 +524,7 @@ paths:
         - $ref: '#/components/parameters/id'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: discardDeadLetter
@@ -578,9 +536,7 @@ paths:
         - $ref: '#/components/parameters/id'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+        '200': {$ref: '#/components/responses/MessageId'}
         default: {$ref: '#/components/responses/Failure'}
   /config/keys:
     get:
@@ -594,9 +550,7 @@ paths:
         - $ref: '#/components/parameters/max'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Entries'}}}
+        '200': {$ref: '#/components/responses/Entries'}
         default: {$ref: '#/components/responses/Failure'}
   /config/keys/{key}:
     get:
@@ -623,9 +577,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Revision'}}}
+        '200': {$ref: '#/components/responses/Revision'}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: deleteSetting
@@ -651,9 +603,7 @@ paths:
         - $ref: '#/components/parameters/key'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Entries'}}}
+        '200': {$ref: '#/components/responses/Entries'}
         default: {$ref: '#/components/responses/Failure'}
   /config/rollback/{key}:
     post:
@@ -667,9 +617,7 @@ paths:
         - $ref: '#/components/parameters/ifRevision'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Revision'}}}
+        '200': {$ref: '#/components/responses/Revision'}
         default: {$ref: '#/components/responses/Failure'}
   /config/watch:
     get:
@@ -713,9 +661,7 @@ paths:
         - $ref: '#/components/parameters/weight'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Item'}}}
+        '200': {$ref: '#/components/responses/Item'}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: removeItem
@@ -727,9 +673,7 @@ paths:
         - $ref: '#/components/parameters/item'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Item'}}}
+        '200': {$ref: '#/components/responses/Item'}
         default: {$ref: '#/components/responses/Failure'}
   /work/{group}/workers:
     post:
@@ -743,9 +687,7 @@ paths:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Worker'}}}
+        '200': {$ref: '#/components/responses/Worker'}
         default: {$ref: '#/components/responses/Failure'}
   /work/{group}/workers/{worker}:
     put:
@@ -758,9 +700,7 @@ paths:
         - $ref: '#/components/parameters/worker'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Worker'}}}
+        '200': {$ref: '#/components/responses/Worker'}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: drainWorker
@@ -772,9 +712,7 @@ paths:
         - $ref: '#/components/parameters/worker'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Worker'}}}
+        '200': {$ref: '#/components/responses/Worker'}
         default: {$ref: '#/components/responses/Failure'}
   /console/{list}:
     get:
@@ -806,9 +744,7 @@ paths:
         - $ref: '#/components/parameters/target'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/pause:
     post:
@@ -820,9 +756,7 @@ paths:
         - $ref: '#/components/parameters/target'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/resume:
     post:
@@ -834,9 +768,7 @@ paths:
         - $ref: '#/components/parameters/target'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/remove:
     post:
@@ -848,9 +780,7 @@ paths:
         - $ref: '#/components/parameters/target'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/end:
     post:
@@ -863,9 +793,7 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/release:
     post:
@@ -878,9 +806,7 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/redrive:
     post:
@@ -893,9 +819,7 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/discard:
     post:
@@ -908,9 +832,7 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/redrive-all:
     post:
@@ -924,9 +846,7 @@ paths:
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Cleared'}}}
+        '200': {$ref: '#/components/responses/Cleared'}
         default: {$ref: '#/components/responses/Failure'}
   /console/discard-all:
     post:
@@ -940,9 +860,7 @@ paths:
         - $ref: '#/components/parameters/filter'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Cleared'}}}
+        '200': {$ref: '#/components/responses/Cleared'}
         default: {$ref: '#/components/responses/Failure'}
   /console/retry:
     post:
@@ -955,9 +873,7 @@ paths:
         - $ref: '#/components/parameters/seen'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/purge/{kind}:
     get:
@@ -1003,9 +919,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/budget:
     post:
@@ -1017,9 +931,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/quota:
     post:
@@ -1032,9 +944,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       requestBody: {$ref: '#/components/requestBodies/Value'}
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
   /console/rollback:
     post:
@@ -1048,9 +958,7 @@ paths:
         - $ref: '#/components/parameters/toRevision'
         - $ref: '#/components/parameters/timeout'
       responses:
-        '200':
-          description: Success.
-          content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+        '200': {$ref: '#/components/responses/Name'}
         default: {$ref: '#/components/responses/Failure'}
 components:
   securitySchemes:
@@ -1060,6 +968,45 @@ components:
       description: The value's bytes.
       content: {application/octet-stream: {}}
   responses:
+    Health:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
+    Members:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Members'}}}
+    Comparison:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Comparison'}}}
+    LockRequest:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/LockRequest'}}}
+    Release:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Release'}}}
+    JobName:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/JobName'}}}
+    MessageId:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/MessageId'}}}
+    Entries:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Entries'}}}
+    Revision:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Revision'}}}
+    Item:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Item'}}}
+    Worker:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Worker'}}}
+    Name:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Name'}}}
+    Cleared:
+      description: Success.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Cleared'}}}
     Failure:
       description: The request failed. A write's outcome is not_applied, which is safe to retry, or unknown.
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
