@@ -154,7 +154,8 @@ public interface ClusterAdmin {
 
     /**
      * Compares the {@linkplain ComparableState#replicaDigest digests} of all replicas at one log position. It needs a
-     * quorum, and waits three seconds for connected nodes that do not reply.
+     * quorum, and waits three seconds for connected nodes that do not reply. It also scans and compares all rows of a
+     * {@linkplain OnDiskState database}. A node whose view throws or hangs is reported as unchecked.
      *
      * @return a future of the result, which fails with {@link NotAppliedException} if there is none by the deadline
      */
@@ -167,7 +168,8 @@ public interface ClusterAdmin {
      *
      * <p>Both nodes must be running and connected to each other. While it copies, {@code node} serves no requests, but keeps
      * its log and its vote. It keeps its earlier state as a backup in the folder {@code replaced} of its data directory,
-     * so it needs disk space for two snapshots. A source that is out of service or in the minority is refused.
+     * so it needs disk space for two snapshots. A database that cannot be read is kept as the folder {@code state/ID.replaced}.
+     * A source that is out of service or in the minority is refused.
      *
      * @return a future of a comparison after the repair. It fails with {@link NotAppliedException} if the state is
      *     unchanged, or else with {@link OutcomeUnknownException}. A repair is safe to repeat

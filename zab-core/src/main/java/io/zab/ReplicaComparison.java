@@ -29,7 +29,8 @@ public record ReplicaComparison(
      * @param mount the mount's name; empty for {@link ZabNodeBuilder#stateMachine} and the server's key-value store
      * @param sides the groups of nodes that agree with each other
      * @param lastAgreed the last position at which the sides are known to have agreed, or null
-     * @param ownDigest whether the state machine {@linkplain StateDigest#of supplied the digest}
+     * @param ownDigest whether the state machine {@linkplain StateDigest#of supplied the digest} that differs. If false, the
+     *     snapshots or a database's rows differ, which takes no node out of service
      */
     public record Difference(
             String mount,
@@ -51,7 +52,7 @@ public record ReplicaComparison(
                             : ", which last agreed at " + lastAgreed)
                     + (ownDigest
                             ? ""
-                            : " (equal states can also write different snapshot bytes, for example from a HashMap or in a new format; implement replicaDigest() to rule that out)");
+                            : " (their snapshots or rows differ. Equal states can also write different bytes, for example from a HashMap, an unsorted query or a new format; to rule that out, sort a database's rows, or implement replicaDigest() for a state on the heap)");
         }
     }
 

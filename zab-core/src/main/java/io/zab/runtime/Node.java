@@ -251,12 +251,15 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public NodeHealth health() {
-        NodeHealth own = health.check(
+        NodeHealth basic = health.check(
                 status(),
                 scope.board().members(),
                 scope.board().age(),
                 scope.board().replicas().progress(),
                 closing.get());
+        String lost = scope.board().restartProblem();
+        NodeHealth own =
+                lost == null ? basic : new NodeHealth(basic.live(), basic.ready(), NodeHealth.Check.failed(lost));
         String mismatch = peerListProblem();
         if (mismatch != null && own.live().ok()) {
             return new NodeHealth(own.live(), NodeHealth.Check.failed(mismatch), own.safeToRestart());

@@ -311,7 +311,12 @@ public final class NodeStarter {
 
     private LogThread logThread(NodeStore files, @Nullable NodeDatabase database) {
         Runnable last = () -> ObserverIdCheck.replaceIfSuperseded(config, store, stop);
-        return new LogThread(files, database == null ? Runnable::run : database::afterClose, last, rounds, stop, log);
+        var thread =
+                new LogThread(files, database == null ? Runnable::run : database::afterClose, last, rounds, stop, log);
+        if (database != null) {
+            thread.checkDatabaseWith(() -> board.publishRestartProblem(database.checkFolder()));
+        }
+        return thread;
     }
 
     private StateMachines stateMachines(NodeStore files, Requests requests, @Nullable NodeDatabase database) {

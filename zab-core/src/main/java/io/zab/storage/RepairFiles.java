@@ -62,7 +62,7 @@ public final class RepairFiles {
         return positions;
     }
 
-    /** Durably writes a state as a backup, and returns its path. */
+    /** Durably writes a state as a backup, or a checkpoint, and returns its path. */
     public static String keep(
             Disk disk,
             SnapshotHeader header,
@@ -71,7 +71,8 @@ public final class RepairFiles {
             ViewOutput.Check cancel,
             ViewOutput.Check space)
             throws IOException {
-        String path = FOLDER + "/" + HexFormat.of().toHexDigits(header.zxid().value()) + ".backup";
+        String path = FOLDER + "/" + HexFormat.of().toHexDigits(header.zxid().value())
+                + (format == Checkpoint.SNAPSHOT_FORMAT ? ".checkpoint" : ".backup");
         disk.createFolder(FOLDER);
         disk.syncDirectory("");
         try (OutputStream file = new SnapshotOutput(disk, path, header, format)) {

@@ -40,10 +40,41 @@ public sealed interface CheckRecord extends Announcement {
      * @param version 0 for the hash of a snapshot
      * @param code the sum of the mount's version and the digest of the empty state
      * @param agreed the last position at which the sender knows that all voters agreed
+     * @param contents what {@code snapshotHash} covers; a trailing byte, present only if stated
      */
     record Digest(
-            Zxid position, int id, String mount, int version, long code, long hash, long snapshotHash, Zxid agreed)
-            implements CheckRecord {}
+            Zxid position,
+            int id,
+            String mount,
+            int version,
+            long code,
+            long hash,
+            long snapshotHash,
+            Zxid agreed,
+            Contents contents)
+            implements CheckRecord {
+        public Digest(
+                Zxid position,
+                int id,
+                String mount,
+                int version,
+                long code,
+                long hash,
+                long snapshotHash,
+                Zxid agreed) {
+            this(position, id, mount, version, code, hash, snapshotHash, agreed, Contents.UNSTATED);
+        }
+    }
+
+    /** Whether equal states must have equal snapshot hashes. */
+    enum Contents {
+        /** The sender runs 0.7.0 or older. */
+        UNSTATED,
+        /** A state on the heap may write its snapshot in any order, and files are not hashed. */
+        UNORDERED,
+        /** A database writes sorted rows. */
+        ROWS
+    }
 
     /**
      * Ends a node's report, which is whole if it has {@code digests} digests. A node that was busy states -1.
@@ -81,6 +112,9 @@ public sealed interface CheckRecord extends Announcement {
             putText(out.put((byte) 4).putLong(it.position.value()).putInt(it.id), it.mount);
             out.putInt(it.version).putLong(it.code).putLong(it.hash);
             out.putLong(it.snapshotHash).putLong(it.agreed.value());
+            if (it.contents != Contents.UNSTATED) {
+                out.put(bit(it.contents == Contents.ROWS));
+            }
         } else if (this instanceof Reported it) {
             out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
             putTrailingBit(out, it.starting);
@@ -111,7 +145,8 @@ public sealed interface CheckRecord extends Announcement {
                             in.getLong(),
                             in.getLong(),
                             in.getLong(),
-                            zxid(in));
+                            zxid(in),
+                            contents(in));
                 case 5 -> new Reported(zxid(in), in.getInt(), in.get() != 0, trailingBit(in));
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));
@@ -135,6 +170,10 @@ public sealed interface CheckRecord extends Announcement {
 
     private static boolean trailingBit(ByteBuffer in) {
         return in.hasRemaining() && in.get() != 0;
+    }
+
+    private static Contents contents(ByteBuffer in) {
+        return !in.hasRemaining() ? Contents.UNSTATED : in.get() == 1 ? Contents.ROWS : Contents.UNORDERED;
     }
 
     private static Zxid zxid(ByteBuffer in) {

@@ -5,6 +5,7 @@ import io.zab.ReplicaComparison;
 import io.zab.ReplicaComparison.Difference;
 import io.zab.Zxid;
 import io.zab.protocol.control.CheckRecord.Compare;
+import io.zab.protocol.control.CheckRecord.Contents;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** The digests at one log position, and what follows from them. Not thread-safe. */
@@ -37,6 +39,8 @@ final class Comparison {
     /** The last earlier position at which a replica agreed with a majority, or with all others. */
     private final Map<Replica, Zxid> agreed = new LinkedHashMap<>();
 
+    private List<Difference> earlierRows = List.of();
+
     Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
         this.position = position;
         this.confirming = compare.confirming();
@@ -47,6 +51,7 @@ final class Comparison {
 
     Comparison next(Zxid at, Compare compare, Set<PeerId> nextVoters) {
         Comparison next = new Comparison(at, compare, nextVoters);
+        next.earlierRows = rowDifferences();
         next.agreed.putAll(agreed);
         next.agreed
                 .keySet()
@@ -118,6 +123,7 @@ final class Comparison {
                 checked.removeAll(all.keySet());
             }
         });
+        differences.addAll(rowDifferences());
         List<PeerId> unchecked = Stream.of(
                         voters, atStart ? Collections.<PeerId>emptySet() : observers, reports.keySet())
                 .flatMap(Set::stream)
@@ -126,6 +132,53 @@ final class Comparison {
                 .sorted()
                 .toList();
         return new ReplicaComparison(position, List.copyOf(checked), unchecked, differences);
+    }
+
+    /** Returns whether all nodes hash their whole states, as they do for an operator. */
+    boolean isFull() {
+        return confirming && !atStart;
+    }
+
+    /** Returns the databases whose rows differ although their digests agree. Only a full comparison changes them (rule C12). */
+    List<Difference> rowDifferences() {
+        if (!isFull()) {
+            return earlierRows;
+        }
+        List<Difference> differences = new ArrayList<>();
+        digests.forEach((subject, all) -> {
+            Map<PeerId, Digest> rows = rowsOf(subject, all);
+            if (rows.values().stream()
+                            .map(it -> List.of(it.hash(), it.snapshotHash()))
+                            .distinct()
+                            .count()
+                    > sides(rows).size()) {
+                differences.add(new Difference(subject.mount, sides(rows, Digest::snapshotHash), null, false));
+            }
+        });
+        return differences;
+    }
+
+    /** An older node hashes its rows alike, so it is included once a newer one states that this is a database. */
+    private static Map<PeerId, Digest> rowsOf(Subject subject, Map<PeerId, Digest> all) {
+        Map<PeerId, Digest> rows = new TreeMap<>(all);
+        rows.values().removeIf(it -> it.contents() == Contents.UNORDERED);
+        return subject.version > 0 && rows.values().stream().anyMatch(it -> it.contents() == Contents.ROWS)
+                ? rows
+                : Collections.emptyMap();
+    }
+
+    /** Returns whether the node failed a scan that others completed. A copy of its files could spread the corruption. */
+    private boolean lacksRows(PeerId node) {
+        return isFull()
+                && hasHashed(node)
+                && !hasAllDigests(node)
+                && digests.values().stream()
+                        .anyMatch(all -> !all.containsKey(node)
+                                && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
+    }
+
+    boolean hasMajorityHashed() {
+        return isMajority(voters.stream().filter(this::hasAllDigests));
     }
 
     /** Returns whether this comparison leaves out the state machine or an observer of an earlier difference. */
@@ -156,7 +209,7 @@ final class Comparison {
         if (isDisputed(node)) {
             return Verdict.DISPUTED;
         }
-        return isInService(node) && !isInMinority(node) ? Verdict.UNDISPUTED : Verdict.DOUBTFUL;
+        return isInService(node) && !isInMinority(node) && !lacksRows(node) ? Verdict.UNDISPUTED : Verdict.DOUBTFUL;
     }
 
     /** Returns the verdicts on the nodes that have reported. */
@@ -229,12 +282,15 @@ final class Comparison {
         Comparator<List<PeerId>> byStanding = byVoters.thenComparingLong(
                         side -> side.stream().filter(this::isServingVoter).count())
                 .thenComparing(side -> side.stream().allMatch(this::isInService));
-        return digests.entrySet().stream().anyMatch(entry -> {
-            Comparator<List<PeerId>> order = entry.getKey().version() == 0 ? byVoters : byStanding;
-            List<List<PeerId>> sides = sides(entry.getValue());
-            List<PeerId> best = Collections.max(sides, order);
-            return sides.stream().anyMatch(side -> side.contains(node) && order.compare(side, best) < 0);
-        });
+        return digests.entrySet().stream()
+                        .anyMatch(entry -> loses(
+                                node, sides(entry.getValue()), entry.getKey().version() == 0 ? byVoters : byStanding))
+                || rowDifferences().stream().anyMatch(rows -> loses(node, rows.sides(), byVoters));
+    }
+
+    private static boolean loses(PeerId node, List<List<PeerId>> sides, Comparator<List<PeerId>> order) {
+        List<PeerId> best = Collections.max(sides, order);
+        return sides.stream().anyMatch(side -> side.contains(node) && order.compare(side, best) < 0);
     }
 
     private long votersIn(List<PeerId> side) {
@@ -274,9 +330,13 @@ final class Comparison {
     }
 
     private static List<List<PeerId>> sides(Map<PeerId, Digest> all) {
+        return sides(all, Digest::hash);
+    }
+
+    private static List<List<PeerId>> sides(Map<PeerId, Digest> all, ToLongFunction<Digest> hash) {
         Map<Long, List<PeerId>> sides = new LinkedHashMap<>();
-        all.forEach((node, digest) ->
-                sides.computeIfAbsent(digest.hash(), any -> new ArrayList<>()).add(node));
+        all.forEach((node, digest) -> sides.computeIfAbsent(hash.applyAsLong(digest), any -> new ArrayList<>())
+                .add(node));
         return List.copyOf(sides.values());
     }
 }

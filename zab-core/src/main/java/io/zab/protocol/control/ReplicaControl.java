@@ -256,6 +256,13 @@ public final class ReplicaControl {
         return due && status.ready() && !alone && standing != Standing.UNCHECKED;
     }
 
+    /** Publishes the comparison without the nodes that are still hashing, if a majority of the voters has finished. */
+    public synchronized void conclude(PeerMembers members) {
+        if (unpublished && current.hasMajorityHashed()) {
+            publish(members);
+        }
+    }
+
     private void advanceStartCheck(PeerStatus status, long now) {
         boolean upToDate = status.ready() && !isReplaying();
         start.tick(upToDate, now);
@@ -283,12 +290,12 @@ public final class ReplicaControl {
         unpublished = false;
         ReplicaComparison result = current.result(members.observers());
         if (latest != null
-                && result.differences().isEmpty()
+                && current.rowDifferences().containsAll(result.differences())
                 && latest.differences().stream().anyMatch(earlier -> current.omits(earlier, members.observers()))) {
             return;
         }
         effects.compared(latest, result);
-        if (!current.atStart) {
+        if (current.isFull()) {
             verdicts = current.verdicts();
             latestFull = result;
         }
@@ -335,9 +342,14 @@ public final class ReplicaControl {
         return latestFull != null && latestFull.position().isAfter(position) ? latestFull : null;
     }
 
-    /** Returns whether the current comparison is that of a start, and began after the position. */
-    public synchronized boolean isStartComparedAfter(Zxid position) {
-        return current.atStart && current.position.isAfter(position);
+    /** Returns whether the current comparison is not a full one, and began after the position. */
+    public synchronized boolean isPartlyComparedAfter(Zxid position) {
+        return !current.isFull() && current.position.isAfter(position);
+    }
+
+    /** Returns the nodes that have prepared for the current comparison, but have not reported yet. */
+    public synchronized List<PeerId> hashing() {
+        return awaited.stream().filter(node -> !current.hasReported(node)).toList();
     }
 
     public synchronized boolean needsConfirmation() {

@@ -8,7 +8,7 @@ enum Verdict {
     SNAPSHOT_DIFFERS,
     /** The node is in service and in no minority, but no majority confirms all of its state. */
     UNDISPUTED,
-    /** No majority confirms or contradicts the node, and it is silent, suspended or in a minority. */
+    /** No majority confirms or contradicts the node, and it is silent, suspended, unreadable or in a minority. */
     DOUBTFUL,
     /** The node is starting, and the serving voters agree with each other and contradict it, but they are no majority. */
     DISPUTED,

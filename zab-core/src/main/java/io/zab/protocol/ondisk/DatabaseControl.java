@@ -36,6 +36,9 @@ public final class DatabaseControl {
     /** The database had the commands up to here when it was opened. */
     private Zxid resumed = Zxid.NONE;
 
+    /** The position of the bookmark, unless the database is {@link #empty}. */
+    private Place bookmarked = Place.NONE;
+
     private long uncommittedBytes;
     /** Whether the database holds part of a batch or of a restore, which must never be committed. */
     private boolean partial;
@@ -103,6 +106,7 @@ public final class DatabaseControl {
         folder = named;
         empty = false;
         applied = checkpoint;
+        bookmarked = found.position();
         resumed = found.position().zxid();
         checkpointsOwed = 0;
         return found.position();
@@ -189,6 +193,7 @@ public final class DatabaseControl {
         empty = false;
         partial = true; // A failed commit must not be repeated at the stop.
         database.commit(new Bookmark(folder(), applied).encode());
+        bookmarked = applied;
         partial = false;
         uncommittedBytes = 0;
     }
@@ -235,7 +240,10 @@ public final class DatabaseControl {
 
     /** Like {@link #beginRestore}, for a copy that is not the base yet. The base may still name the old folder, so that stays. */
     public void beginRepair() throws IOException {
-        store();
+        // A corrupt database may reject every write, so it gets none that it does not need.
+        if (empty || uncommittedBytes > 0) {
+            store();
+        }
         database.sync();
         close();
         kept = folder;
@@ -254,7 +262,9 @@ public final class DatabaseControl {
         UUID old = Objects.requireNonNull(kept);
         kept = null;
         restoring = false;
-        resume(old, applied, null);
+        Place position = applied;
+        resume(old, bookmarked, null);
+        applied = position;
         uncommittedBytes = 0;
         partial = false;
         checkpointsOwed = 1; // The old folder may have had none yet.

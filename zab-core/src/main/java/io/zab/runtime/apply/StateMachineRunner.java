@@ -63,11 +63,14 @@ public final class StateMachineRunner {
         } catch (StateMachineFailure e) {
             throw e;
         } catch (Throwable t) {
-            throw new StateMachineFailure(applyFailureMessage(mount, transaction, "threw " + t), t);
+            throw new StateMachineFailure(
+                    applyFailureMessage(mount, transaction, "threw " + t)
+                            + machines.advise(mount, t, fixApply(transaction)),
+                    t);
         }
         if (mount == 0 && result == null) {
             throw new StateMachineFailure(
-                    applyFailureMessage(mount, transaction, "returned null"),
+                    applyFailureMessage(mount, transaction, "returned null") + fixApply(transaction),
                     new NullPointerException("apply returned null"));
         }
         if (transaction.zxid().epoch() != epoch) {
@@ -80,8 +83,11 @@ public final class StateMachineRunner {
     private String applyFailureMessage(int mount, Transaction transaction, String how) {
         return machines.describe(mount) + " " + how + " while applying transaction " + transaction.zxid() + " of peer "
                 + transaction.proposer() + " (" + transaction.payload().limit()
-                + " bytes). This node stops because its state may now differ from the others'; its data is intact."
-                + " Fix the state machine and restart; the transaction will be applied again. "
+                + " bytes). This node stops because its state may now differ from the others'; its data is intact. ";
+    }
+
+    private static String fixApply(Transaction transaction) {
+        return "Fix the state machine and restart; the transaction will be applied again. "
                 + StateMachineFailure.lastResort(transaction.zxid());
     }
 
@@ -211,7 +217,8 @@ public final class StateMachineRunner {
             restore.stopOnReadError();
             throw new StateMachineFailure(
                     "the state machine could not restore the snapshot at " + zxid + ": " + t
-                            + ". This node stops; its data is intact. Fix the state machine and restart",
+                            + ". This node stops; its data is intact. "
+                            + database().advise(t, "Fix the state machine and restart"),
                     t);
         } finally {
             users.leave();

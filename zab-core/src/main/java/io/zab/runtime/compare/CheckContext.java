@@ -32,7 +32,7 @@ public record CheckContext(
         NodeScope scope) {
 
     private static final Duration RECORD_DEADLINE = Duration.ofSeconds(10);
-    private static final int DIGEST_BYTES_MIN = 54;
+    private static final int DIGEST_BYTES_MIN = 55;
 
     /** Bypasses the admission, which is closed on a diverged node. Never blocks. */
     CompletableFuture<Applied> propose(CheckRecord record) {

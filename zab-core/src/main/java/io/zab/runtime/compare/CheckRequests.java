@@ -13,6 +13,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.protocol.control.ReplicaControl;
 import io.zab.protocol.control.Standing;
+import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
@@ -20,11 +21,14 @@ import io.zab.runtime.support.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -102,17 +106,21 @@ public final class CheckRequests {
             if (!forced) {
                 ReplicaComparison before = compare(false, both, until);
                 if (!checks.allowsCopyFrom(source)) {
+                    if (checks.hashing().contains(source)) {
+                        throw new IOException(describeBusy(List.of(source)));
+                    }
                     throw new IOException(
-                            "node " + source + " is out of service or in the minority: " + before
+                            "node " + source + " is out of service or in the minority, or its rows cannot be read: "
+                                    + before
                                     + ". Check the order of the ids. If its state is the right one, force the repair (--force, force=true or ClusterAdmin.forceRepair)");
                 }
             }
             prepare(false, both, until);
+            boolean linked = isConnected(node);
             String error;
             try {
                 Zxid request = propose(new CheckRecord.Repair(node, source, until - System.nanoTime()), until);
-                await(() -> checks.outcomeOf(node, request) != null, until);
-                error = Objects.requireNonNull(checks.outcomeOf(node, request));
+                error = awaitOutcome(node, linked, request, until);
                 if (error.isEmpty()) {
                     ReplicaComparison after;
                     do {
@@ -122,22 +130,75 @@ public final class CheckRequests {
                 }
             } catch (IOException e) {
                 throw new OutcomeUnknownException("The repair of node " + node + " began, but " + e.getMessage()
-                        + ". Compare the replicas; it is safe to repeat");
+                        + ". Read its log and compare the replicas; it is safe to repeat");
             }
-            throw new IOException(error + ". Its log has the details");
+            throw new IOException(error + ". Its log has the details. If its own files are the cause, "
+                    + StateMachineFailure.REPLACE_DIRECTORY);
         });
     }
 
-    /** Returns a full comparison. It begins again if the comparison of a start takes its place (rule C11). */
+    /** Returns the error of a repair, or an empty string. A target that has stopped would never send it. */
+    private String awaitOutcome(PeerId node, boolean linked, Zxid request, long until)
+            throws IOException, InterruptedException {
+        long seen = System.nanoTime();
+        String error;
+        while ((error = checks.outcomeOf(node, request)) == null) {
+            if (!linked || isConnected(node)) {
+                seen = System.nanoTime();
+            } else if (System.nanoTime() - seen >= StateTransfer.SILENCE_NANOS || System.nanoTime() - until >= 0) {
+                throw new IOException("it has stopped or is disconnected. If its database is corrupt, "
+                        + StateMachineFailure.REPLACE_DIRECTORY);
+            }
+            context.requireBefore(until);
+            Thread.sleep(POLL_MILLIS);
+        }
+        return error;
+    }
+
+    private boolean isConnected(PeerId node) {
+        return checks.connected(scope.board().peer()).contains(node);
+    }
+
+    /**
+     * Returns a full comparison. It begins again if a partial one takes its place (rule C11). Before the deadline, it leaves
+     * out a minority that is still hashing; a repair does so earlier, because it has further steps.
+     */
     private ReplicaComparison compare(boolean forced, List<PeerId> required, long until)
             throws IOException, InterruptedException {
+        long concludeAt = until - (until - System.nanoTime()) / (required.isEmpty() ? 10 : 2);
+        Zxid prepare = beginComparison(true, forced, false, required, until);
         ReplicaComparison result;
-        do {
-            Zxid prepare = beginComparison(true, forced, false, required, until);
-            await(() -> checks.fullResultAfter(prepare) != null || checks.isStartComparedAfter(prepare), until);
-            result = checks.fullResultAfter(prepare);
-        } while (result == null);
+        while ((result = checks.fullResultAfter(prepare)) == null) {
+            List<PeerId> hashing = checks.hashing();
+            if (checks.isPartlyComparedAfter(prepare)) {
+                prepare = beginComparison(true, forced, false, required, until);
+            } else if (System.nanoTime() - concludeAt >= 0 && Collections.disjoint(hashing, required)) {
+                checks.conclude(scope.board().peer().members());
+            }
+            if (checks.fullResultAfter(prepare) == null) {
+                requireBefore(until, hashing);
+                Thread.sleep(POLL_MILLIS);
+            }
+        }
+        List<PeerId> late =
+                checks.hashing().stream().filter(result.unchecked()::contains).toList();
+        if (!late.isEmpty()) {
+            scope.log().warn("the comparison at " + result.position() + " is incomplete: " + describeBusy(late), null);
+        }
         return result;
+    }
+
+    private void requireBefore(long until, Collection<PeerId> busy) throws IOException {
+        if (!busy.isEmpty() && System.nanoTime() - until >= 0) {
+            throw new IOException("the deadline passed, and " + describeBusy(busy));
+        }
+        context.requireBefore(until);
+    }
+
+    private static String describeBusy(Collection<PeerId> nodes) {
+        return "nodes " + nodes
+                + " are still writing a view of their state. Allow more time. If snapshot(), writeTo or sync hangs there, restart that node, or "
+                + StateMachineFailure.REPLACE_DIRECTORY;
     }
 
     private Zxid beginComparison(boolean confirming, boolean forced, boolean atStart, List<PeerId> required, long until)
@@ -152,6 +213,17 @@ public final class CheckRequests {
      * (rule O5). After half of the deadline, only the required nodes are waited for.
      */
     private Zxid prepare(boolean atStart, List<PeerId> required, long until) throws IOException, InterruptedException {
+        Set<PeerId> writing = new TreeSet<>();
+        try {
+            return prepare(atStart, required, until, writing);
+        } catch (IOException e) {
+            requireBefore(until, writing);
+            throw e;
+        }
+    }
+
+    private Zxid prepare(boolean atStart, List<PeerId> required, long until, Set<PeerId> writing)
+            throws IOException, InterruptedException {
         long halfTime = until - (until - System.nanoTime()) / 2;
         long began = System.nanoTime();
         for (long pauseMillis = 50; ; pauseMillis = Math.min(2 * pauseMillis, 1000)) {
@@ -181,6 +253,8 @@ public final class CheckRequests {
                 return prepare;
             }
             long retryAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+            writing.clear();
+            busy.keySet().stream().filter(busy::get).forEach(writing::add);
             await(() -> System.nanoTime() - retryAt >= 0, until);
         }
     }

@@ -6,6 +6,7 @@ import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Zxid;
 import io.zab.protocol.control.CheckRecord.Compare;
+import io.zab.protocol.control.CheckRecord.Contents;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.apply.ViewJobs;
@@ -104,6 +105,9 @@ final class Digester {
                     ? attempt(machine, job, () -> contents(machine, job))
                     : out -> {};
             MountVersion mount = machine.mount();
+            Contents contents = mount.id() == context.machines().database().mount() && !FILES.equals(second)
+                    ? Contents.ROWS
+                    : Contents.UNORDERED;
             long code = emptyHashes.getOrDefault(mount.id(), 0L) + mount.version();
             Zxid agreedAt = agreed.apply(mount.id());
             tasks.add(() -> {
@@ -117,7 +121,15 @@ final class Digester {
                                 () -> FILES.equals(second) ? hash : Long.valueOf(StateHash.of(second, job)));
                 if (hash != null && secondHash != null) {
                     context.send(new Digest(
-                            position, mount.id(), mount.name(), digest.version(), code, hash, secondHash, agreedAt));
+                            position,
+                            mount.id(),
+                            mount.name(),
+                            digest.version(),
+                            code,
+                            hash,
+                            secondHash,
+                            agreedAt,
+                            contents));
                 }
             });
         }
@@ -155,7 +167,8 @@ final class Digester {
                                 "the digest of "
                                         + context.machines()
                                                 .describe(machine.mount().id())
-                                        + " could not be computed. The node keeps running, and this state is unchecked",
+                                        + " could not be computed: " + t
+                                        + ". The node keeps running, and this state is unchecked",
                                 t);
             }
             return null;

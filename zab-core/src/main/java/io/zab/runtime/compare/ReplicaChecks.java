@@ -177,6 +177,14 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         long began = System.nanoTime();
         context.views().control.postpone(0, began);
         if (digester.isBusy(compare.atStart())) {
+            if (compare.confirming() && !compare.atStart()) {
+                scope.log()
+                        .warn(
+                                "this node is unchecked at " + position
+                                        + ", because an earlier writeTo or sync has not returned; "
+                                        + context.machines().views().describeWriters(),
+                                null);
+            }
             context.send(new Reported(position, -1, control.standing()));
             return;
         }

@@ -17,6 +17,7 @@ import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.status.NodeScope;
+import io.zab.storage.Checkpoint;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import io.zab.storage.RepairFiles;
@@ -27,11 +28,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces this node's state with the one that another node has at the same log position. The copy becomes an ordinary
@@ -143,9 +147,26 @@ public final class StateRepair {
                     this::requireSpace);
         }
         int ownFormat = context.machines().snapshotFormat();
-        String kept = keep(header, ownFormat, cancel);
-        endViews(cancel);
         MountedDatabase database = context.machines().database();
+        String kept;
+        String folder = "";
+        try {
+            kept = keep(header, ownFormat, context.machines()::snapshot, cancel);
+        } catch (ExecutionException unreadable) {
+            if (database.mount() == MountedDatabase.NO_MOUNT) {
+                throw unreadable;
+            }
+            cancel.run();
+            scope.log()
+                    .warn(
+                            "no backup of this node's state could be written, so the repair keeps its database's folder",
+                            unreadable.getCause());
+            endViews(cancel);
+            ownFormat = Checkpoint.SNAPSHOT_FORMAT;
+            kept = keep(header, ownFormat, group -> context.machines().checkpoint(group, database::reference), cancel);
+            folder = " and " + database.keepFolder();
+        }
+        endViews(cancel);
         Consumer<String> warnings = text -> scope.log().warn(text, null);
         database.beginRepair();
         try {
@@ -163,24 +184,36 @@ public final class StateRepair {
             throw new IOException("it cannot restore the copy: " + unreadable.getMessage(), unreadable);
         }
         database.endRestore(header.place());
-        return kept;
+        return kept + folder;
     }
 
-    private String keep(SnapshotHeader header, int format, ViewOutput.Check cancel)
-            throws ExecutionException, InterruptedException {
+    private String keep(
+            SnapshotHeader header,
+            int format,
+            Function<OpenViews.Group, @Nullable Snapshot> state,
+            ViewOutput.Check cancel)
+            throws IOException, ExecutionException, InterruptedException {
         AtomicReference<Snapshot> view = new AtomicReference<>();
         FutureTask<String> task = new FutureTask<>(() -> RepairFiles.keep(
                 context.disk(), header, format, Objects.requireNonNull(view.get()), cancel, this::requireSpace));
         Function<ViewJobs.Job, List<Runnable>> capture = job -> {
-            view.set(context.machines().snapshot(job.views));
+            view.set(state.apply(job.views));
             return List.of(task);
         };
+        CountDownLatch ended = new CountDownLatch(1);
         try {
-            context.views().jobs.start(Kind.REPAIR, capture, () -> {});
-            return task.get();
-        } catch (RuntimeException e) {
+            context.views().jobs.start(Kind.REPAIR, capture, ended::countDown);
+        } catch (RuntimeException | Error e) {
             throw new ExecutionException(e);
         }
+        try {
+            while (!ended.await(POLL_NANOS, TimeUnit.NANOSECONDS)) {
+                cancel.run();
+            }
+        } catch (IOException e) {
+            throw new IOException("the writeTo of its own state has not returned, and " + e.getMessage(), e);
+        }
+        return task.get();
     }
 
     /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */
@@ -188,7 +221,13 @@ public final class StateRepair {
             Disk disk, MountTable machines, String path, Zxid position, int format, Consumer<String> warnings) {
         SnapshotRestore own = new SnapshotRestore(position, text -> {}, warnings);
         try {
-            restore(own, machines::restoreBesideDatabase, disk, path, position, format);
+            restore(
+                    own,
+                    format == Checkpoint.SNAPSHOT_FORMAT ? machines::restore : machines::restoreBesideDatabase,
+                    disk,
+                    path,
+                    position,
+                    format);
         } catch (IOException | RuntimeException e) {
             own.stopOnReadError();
             throw new StateMachineFailure(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateTransfer {
     private static final int CHUNK_BYTES = 32 << 10;
     private static final long REPEAT_MILLIS = 200;
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private record Received(PeerId from, Note.Transfer note) {}
 

@@ -39,6 +39,7 @@ public final class LogThread implements Runnable {
     private List<List<LogWork>> inProgress = List.of();
     private long nextPeriodicNanos = System.nanoTime();
     private boolean rollbackMarkerWritten;
+    private Runnable databaseCheck = () -> {};
     private volatile @Nullable Throwable failure;
 
     /** @param closer decides when the store is closed and unlocked */
@@ -103,8 +104,14 @@ public final class LogThread implements Runnable {
         }
     }
 
+    /** Adds to the periodic checks of the directory. Call it before the thread starts. */
+    public void checkDatabaseWith(Runnable check) {
+        databaseCheck = check;
+    }
+
     private void runPeriodicTasks() throws IOException {
         directory.check();
+        databaseCheck.run();
         space.measure();
         store.reviewSpares(space.allowsSpares());
         store.prove(); // Lets recovery distinguish lost durable records from a torn write.

@@ -75,8 +75,12 @@ public final class DeferredReplay {
             } catch (RuntimeException e) {
                 throw new StateMachineFailure(
                         machines.describe(mount) + " threw " + e + " while applying transaction " + transaction.zxid()
-                                + " of a salvaged backup. Fix the state machine and restart, or go back to the"
-                                + " directory that was salvaged. " + StateMachineFailure.lastResort(transaction.zxid()),
+                                + " of a salvaged backup. "
+                                + machines.advise(
+                                        mount,
+                                        e,
+                                        "Fix the state machine and restart, or go back to the directory that was salvaged. "
+                                                + StateMachineFailure.lastResort(transaction.zxid())),
                         e);
             }
         }

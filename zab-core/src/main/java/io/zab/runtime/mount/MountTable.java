@@ -204,6 +204,11 @@ public final class MountTable {
         return bytes;
     }
 
+    /** Returns what to do after a state machine threw. Only a database can have another cause than a bug. */
+    public String advise(int id, Throwable failure, String ifBug) {
+        return id == databaseMount ? database.advise(failure, ifBug) : ifBug;
+    }
+
     /** Names a state machine for an error message. */
     public String describe(int id) {
         MountSpec mount = mounts.get(id);
@@ -251,8 +256,12 @@ public final class MountTable {
 
     /** Like {@link #snapshot}, but names the database in place of its state. */
     public Snapshot checkpoint(OpenViews.Group group) {
+        return checkpoint(group, database::beginCheckpoint);
+    }
+
+    public Snapshot checkpoint(OpenViews.Group group, Supplier<MountedDatabase.Reference> folder) {
         try {
-            MountedDatabase.Reference reference = database.beginCheckpoint();
+            MountedDatabase.Reference reference = folder.get();
             Checkpoint head = new Checkpoint(databaseMount, reference.folder(), Math.max(2, snapshotFormat()));
             Snapshot sections = takeSections(group, reference.sync());
             return out -> {

@@ -4,6 +4,8 @@ import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.message.Place;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,11 @@ public interface MountedDatabase {
         throw new IllegalStateException("This node has no database");
     }
 
+    /** Names the open folder, without a commit or a sync. */
+    default Reference reference() {
+        throw new IllegalStateException("This node has no database");
+    }
+
     /** Returns whether a peer waits for a full copy that has not been begun. */
     default boolean isExportWanted() {
         return false;
@@ -67,6 +74,16 @@ public interface MountedDatabase {
     default void beginRestore() {}
 
     default void endRestore(Place position) {}
+
+    /** Keeps the open folder for the operator once it is replaced, and returns where it will be. */
+    default Path keepFolder() throws IOException {
+        throw new IllegalStateException("This node has no database");
+    }
+
+    /** Returns what to do after the database threw. {@code ifBug} is the advice for a failure on all nodes. */
+    default String advise(Throwable failure, String ifBug) {
+        return ifBug;
+    }
 
     default void beginRepair() {}
 

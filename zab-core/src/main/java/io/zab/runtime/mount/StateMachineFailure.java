@@ -4,6 +4,10 @@ import io.zab.Zxid;
 
 /** The state machine threw, so its state may differ from the other nodes'. The message is for the operator. */
 public final class StateMachineFailure extends RuntimeException {
+    /** The remedy for a node whose own files are corrupt. */
+    public static final String REPLACE_DIRECTORY =
+            "start it with an empty data directory while the other voters are healthy";
+
     private static final long serialVersionUID = 1;
 
     public StateMachineFailure(String what, Throwable cause) {

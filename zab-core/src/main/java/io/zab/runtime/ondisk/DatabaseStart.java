@@ -36,7 +36,7 @@ public final class DatabaseStart {
         final OnDiskMachine machine;
         final StateFolders folders;
         final DatabaseControl control;
-        private final @Nullable TemporaryFolder scratch;
+        final @Nullable TemporaryFolder scratch;
         Zxid position = Zxid.NONE;
 
         @Nullable
@@ -81,7 +81,11 @@ public final class DatabaseStart {
             if (machine != null) {
                 long owner = store.recovered().storage().value().getMostSignificantBits();
                 opened = new Opened(machine, disk, owner, log);
-                open(opened, checkpoint, store.recovered(), log);
+                var progress = new OpenProgress(
+                        opened.folders.root(), OpenProgress.INTERVAL, log.threadName("open"), log::info);
+                try (progress) {
+                    open(opened, checkpoint, store.recovered(), log);
+                }
             } else if (!disk.databases().isEmpty()) {
                 log.warn(
                         "no state machine uses the folder " + Checkpoint.STATE_FOLDER + " in " + disk.describe()

@@ -13,6 +13,8 @@ import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Exports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +154,40 @@ public final class NodeDatabase implements MountedDatabase {
     }
 
     @Override
+    public Reference reference() {
+        return new Reference(control.folder(), out -> {});
+    }
+
+    @Override
+    public Path keepFolder() throws IOException {
+        return opened.folders.keep(control.folder());
+    }
+
+    @Override
+    public String advise(Throwable cause, String ifBug) {
+        return DatabaseAdvice.after(cause, opened.folders.root(), ifBug);
+    }
+
+    /** Warns if the database's files are gone, and returns why a restart would then fail, or null. Log thread. */
+    public @Nullable String checkFolder() {
+        try {
+            Path lost = opened.scratch == null ? opened.folders.lost() : null;
+            if (lost == null) {
+                return null;
+            }
+            String reason = "the database in " + lost
+                    + " was deleted while this node was running, so the node cannot start again with this data directory. If other nodes report the same, write a backup first. Then stop this node, and "
+                    + StateMachineFailure.REPLACE_DIRECTORY;
+            log.warnRateLimited("database-gone", reason);
+            return reason;
+        } catch (IOException | UncheckedIOException e) {
+            String reason = "the folder of the database cannot be read: " + e + ". Check the disk and the permissions";
+            log.warnRateLimited("database-gone", reason);
+            return reason;
+        }
+    }
+
+    @Override
     public void beginRepair() {
         dropExport();
         run("be replaced for a repair", control::beginRepair);
@@ -175,7 +211,7 @@ public final class NodeDatabase implements MountedDatabase {
         } catch (Throwable t) {
             String what =
                     "the database of " + opened.machine.state().getClass().getName() + " could not " + action + ": " + t
-                            + ". This node stops; its log is intact. Check the disk and the state machine, then restart";
+                            + ". This node stops; its log is intact. " + advise(t, "Fix the state machine and restart");
             failure = new StateMachineFailure(what, t);
             fatalErrors.stop(Reason.STATE_MACHINE_FAILED, what, t);
             requireHealthy();

@@ -25,10 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateFolders implements Database {
 
+    private static final String KEEP_SUFFIX = ".keep";
+
     private final Path root;
     private final long owner;
     private final OnDiskState state;
     private final BiConsumer<String, @Nullable Throwable> warnings;
+
+    /** The open folder, if a checkpoint names it and it had files then. */
+    private volatile @Nullable UUID needed;
 
     StateFolders(Path root, long owner, OnDiskState state, BiConsumer<String, @Nullable Throwable> warnings) {
         this.root = root;
@@ -96,10 +101,43 @@ final class StateFolders implements Database {
         return folder;
     }
 
+    /** Makes {@link #delete} rename the folder instead, also after a crash. Returns its later path. */
+    Path keep(UUID folder) throws IOException {
+        try (FileDisk disk = new FileDisk(root)) {
+            disk.open(folder + KEEP_SUFFIX, true).close();
+            disk.syncDirectory("");
+        }
+        return replaced(folder);
+    }
+
+    private Path replaced(UUID folder) {
+        return root.resolve(folder + ".replaced");
+    }
+
+    /** Returns the folder that a restart needs if it has been deleted or emptied, or else null. Any thread. */
+    @Nullable
+    Path lost() throws IOException {
+        UUID folder = needed;
+        // The node itself may have closed and deleted the folder meanwhile.
+        return folder != null && !exists(folder) && folder.equals(needed) ? path(folder) : null;
+    }
+
+    Path root() {
+        return root;
+    }
+
     @Override
     public void delete(UUID folder) {
         try {
+            Path keep = root.resolve(folder + KEEP_SUFFIX);
+            if (Files.exists(keep) && Files.exists(path(folder))) {
+                Files.move(path(folder), replaced(folder));
+                try (FileDisk disk = new FileDisk(root)) {
+                    disk.syncDirectory("");
+                }
+            }
             FolderTree.delete(path(folder));
+            Files.deleteIfExists(keep);
             Files.deleteIfExists(marker(folder));
         } catch (IOException e) {
             warnings.accept(
@@ -122,6 +160,11 @@ final class StateFolders implements Database {
 
     /** Makes the folder and the names in it durable, before a checkpoint names it. Snapshot thread. */
     void pin(UUID folder, Zxid checkpoint) throws IOException {
+        if (exists(folder)) {
+            needed = folder;
+        } else if (folder.equals(needed)) {
+            throw new IOException("the database in " + path(folder) + " was deleted");
+        }
         try (FileDisk disk = new FileDisk(root);
                 DiskFile marker = disk.open(folder + Checkpoint.MARKER_SUFFIX, true)) {
             marker.write(0, ByteBuffer.allocate(Long.BYTES).putLong(0, checkpoint.value()));
@@ -132,7 +175,9 @@ final class StateFolders implements Database {
 
     @Override
     public byte @Nullable [] open(UUID folder) throws IOException {
-        return state.open(path(folder));
+        byte[] bookmark = state.open(path(folder));
+        needed = bookmark == null ? null : folder;
+        return bookmark;
     }
 
     @Override
@@ -147,6 +192,7 @@ final class StateFolders implements Database {
 
     @Override
     public void close() throws IOException {
+        needed = null;
         state.close();
     }
 }

@@ -54,6 +54,7 @@ public final class StatusBoard {
     private volatile @Nullable String suspended;
     private volatile @Nullable String incomplete;
     private volatile @Nullable String copyProblem;
+    private volatile @Nullable String restartProblem;
     private volatile String progress = "";
     private volatile @Nullable Throwable failure;
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
@@ -122,6 +123,11 @@ public final class StatusBoard {
     /** Publishes how far a restore or repair is, or an empty string at its end. Apply thread. */
     public void publishProgress(String text) {
         progress = text.isEmpty() ? "" : "; " + text;
+    }
+
+    /** Publishes why this node could not start again, or null. Log thread. */
+    public void publishRestartProblem(@Nullable String reason) {
+        restartProblem = reason;
     }
 
     public void publishBlocked(List<PeerId> peers) {
@@ -221,6 +227,10 @@ public final class StatusBoard {
 
     public @Nullable String incompleteReason() {
         return incomplete;
+    }
+
+    public @Nullable String restartProblem() {
+        return restartProblem;
     }
 
     public Members members() {

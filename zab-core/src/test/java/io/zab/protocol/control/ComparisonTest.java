@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.protocol.control.CheckRecord.Contents;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Reported;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ComparisonTest {
     private static final Set<PeerId> VOTERS = Set.of(PeerId.of(1), PeerId.of(2), PeerId.of(3));
@@ -41,6 +44,59 @@ class ComparisonTest {
         return VOTERS.stream()
                 .filter(node -> comparison.verdict(node) == Verdict.OUTVOTED)
                 .toList();
+    }
+
+    /** Reports equal digests, with the snapshots of the first two nodes and that of the third. */
+    private void snapshots(Contents first, Contents third, long thirdHash) {
+        for (PeerId node : VOTERS) {
+            boolean last = node.equals(THIRD);
+            comparison.add(
+                    node,
+                    new Digest(
+                            comparison.position,
+                            1,
+                            "sum",
+                            1,
+                            0,
+                            7,
+                            last ? thirdHash : 0,
+                            Zxid.NONE,
+                            last ? third : first));
+            setStanding(node.value(), Standing.SERVING);
+        }
+    }
+
+    private List<PeerId> differing() {
+        return comparison.result(Set.of()).differingFrom(PeerId.of(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ROWS, ROWS", "ROWS, UNSTATED", "UNSTATED, ROWS"})
+    void nodeWithOtherRowsServesButIsNoSource(Contents first, Contents third) {
+        snapshots(first, third, 1);
+        assertThat(differing()).containsExactly(THIRD);
+        assertThat(comparison.verdicts().values())
+                .containsExactly(Verdict.CONFIRMED, Verdict.CONFIRMED, Verdict.SNAPSHOT_DIFFERS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNORDERED, UNORDERED", "UNSTATED, UNSTATED", "UNSTATED, UNORDERED", "ROWS, UNORDERED"})
+    void stateOnTheHeapIsComparedOnlyByItsDigest(Contents first, Contents third) {
+        snapshots(first, third, 1);
+        assertThat(differing()).isEmpty();
+        assertThat(comparison.verdict(THIRD)).isEqualTo(Verdict.CONFIRMED);
+    }
+
+    @Test
+    void onlyAFullComparisonClearsADifferenceOfRows() {
+        snapshots(Contents.ROWS, Contents.ROWS, 1);
+        comparison = comparison.next(Zxid.of(1, 2), new CheckRecord.Compare(Zxid.NONE, false, false, false), VOTERS);
+        snapshots(Contents.ROWS, Contents.ROWS, 0);
+        assertThat(differing()).containsExactly(THIRD);
+
+        nextComparison();
+        snapshots(Contents.ROWS, Contents.ROWS, 0);
+        assertThat(differing()).isEmpty();
     }
 
     @Test

@@ -33,6 +33,9 @@ class CheckRecordTest {
                 new CheckRecord.Digest(at, 1, "m", 2, 3, 4, 5, Zxid.of(1, 1)),
                 "04 0000000400000002 00000001 016d 00000002"
                         + " 0000000000000003 0000000000000004 0000000000000005 0000000400000001");
+        String digest = "04 0000000400000002 00000001 00 00000002" + "00".repeat(24) + "0000000400000002";
+        assertBytes(new CheckRecord.Digest(at, 1, "", 2, 0, 0, 0, at, CheckRecord.Contents.UNORDERED), digest + "00");
+        assertBytes(new CheckRecord.Digest(at, 1, "", 2, 0, 0, 0, at, CheckRecord.Contents.ROWS), digest + "01");
         assertBytes(new CheckRecord.Reported(at, 2, true, false), "05 0000000400000002 00000002 01");
         assertBytes(new CheckRecord.Reported(at, 2, false, true), "05 0000000400000002 00000002 00 01");
         assertBytes(new CheckRecord.Repair(PeerId.of(1), PeerId.of(2), 3), "06 00000001 00000002 0000000000000003");
