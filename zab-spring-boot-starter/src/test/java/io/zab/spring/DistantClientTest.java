@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -31,6 +33,16 @@ class DistantClientTest {
         return Contexts.client(server, "shop").withBean(ObjectMapper.class, () -> new ObjectMapper());
     }
 
+    private static SlowLink linkTo(TestServer server) throws IOException {
+        return new SlowLink(URI.create("//" + server.clientProperties("shop").get("zab.servers"))
+                .getPort());
+    }
+
+    private static void sendToQueues(ApplicationContext context, int queues) {
+        ZabTemplate template = context.getBean(ZabTemplate.class);
+        IntStream.rangeClosed(1, queues).forEach(i -> template.send("q" + i, i));
+    }
+
     private static void inTransaction(Runnable work) {
         new TransactionTemplate(new PseudoTransactionManager()).executeWithoutResult(status -> work.run());
     }
@@ -39,9 +51,7 @@ class DistantClientTest {
     @CsvSource({"1, 1", "1, 100", "50, 100"})
     void messagesShareTheirRoundTrips(int transactions, int queues) throws IOException {
         try (TestServer server = TestServer.start();
-                SlowLink link = new SlowLink(
-                        URI.create("//" + server.clientProperties("shop").get("zab.servers"))
-                                .getPort())) {
+                SlowLink link = linkTo(server)) {
             clientOf(server).withPropertyValues("zab.servers=" + link.address()).run(context -> {
                 ZabTemplate template = context.getBean(ZabTemplate.class);
                 template.send("connected", 0);
@@ -92,6 +102,47 @@ class DistantClientTest {
                                         .hasMessageContaining("in use");
                             }
                         }));
+            });
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void conflictRollsBackAlthoughTheAnswersTakeSeconds() throws IOException {
+        try (TestServer server = TestServer.start();
+                SlowLink link = linkTo(server)) {
+            clientOf(server)
+                    .withPropertyValues("zab.servers=" + link.address(), "zab.propose-timeout=30s")
+                    .run(context -> {
+                        context.getBean(Coordination.class)
+                                .counter("q2500")
+                                .addAndGet(1)
+                                .join();
+                        link.delayMillis = 400;
+
+                        assertThatThrownBy(() -> inTransaction(() -> sendToQueues(context, 2500)))
+                                .hasMessageContaining("in use");
+                    });
+        }
+    }
+
+    /** JPA flushes in doCommit, so an entity listener sends after the last beforeCommit. */
+    @Test
+    void conflictRollsBackInTheFlushOfACommit() throws IOException {
+        try (TestServer server = TestServer.start();
+                SlowLink link = linkTo(server)) {
+            clientOf(server).withPropertyValues("zab.servers=" + link.address()).run(context -> {
+                context.getBean(Coordination.class).counter("q10").addAndGet(1).join();
+                @SuppressWarnings("serial")
+                var flushing = new TransactionTemplate(new PseudoTransactionManager() {
+                    @Override
+                    protected void doCommit(DefaultTransactionStatus status) {
+                        sendToQueues(context, 10);
+                    }
+                });
+
+                assertThatThrownBy(() -> flushing.executeWithoutResult(status -> {}))
+                        .hasMessageContaining("in use");
             });
         }
     }

@@ -11,8 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Passes a local server's bytes on in delayed batches, and counts each as a round trip. */
 final class SlowLink implements AutoCloseable {
-    private static final int DELAY_MILLIS = 120;
-
+    volatile int delayMillis = 120;
     final AtomicInteger roundTrips = new AtomicInteger();
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(16);
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
@@ -32,7 +31,7 @@ final class SlowLink implements AutoCloseable {
             var unusedUplink = threads.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
             var replies = server.getInputStream();
             for (int first = replies.read(); first >= 0; first = replies.read()) {
-                int more = threads.schedule(replies::available, DELAY_MILLIS, TimeUnit.MILLISECONDS)
+                int more = threads.schedule(replies::available, delayMillis, TimeUnit.MILLISECONDS)
                         .get();
                 byte[] batch = new byte[1 + more];
                 batch[0] = (byte) first;

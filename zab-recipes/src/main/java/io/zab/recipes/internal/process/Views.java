@@ -70,8 +70,12 @@ public interface Views {
         return recent(query, ageMax);
     }
 
-    /** Asks and waits as {@link #recent} does, for all queries at once. */
-    default void refresh(List<Query> queries, Duration ageMax) {}
+    /**
+     * Asks and waits as {@link #recent} does, for all queries at once.
+     *
+     * @param awaitAll whether to keep waiting while answers arrive, at most for the propose timeout
+     */
+    default void refresh(List<Query> queries, Duration ageMax, boolean awaitAll) {}
 
     /**
      * Keeps a client's {@link #followed} answer up to date, and calls the listener after each change. The first answer

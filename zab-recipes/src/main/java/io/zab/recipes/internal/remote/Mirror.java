@@ -226,8 +226,8 @@ final class Mirror implements Views {
     }
 
     @Override
-    public void refresh(List<Query> queries, Duration ageMax) {
-        recent.refresh(queries, ageMax);
+    public void refresh(List<Query> queries, Duration ageMax, boolean awaitAll) {
+        recent.refresh(queries, ageMax, awaitAll);
     }
 
     @Override

@@ -26,6 +26,7 @@ final class RecentAnswers {
 
     private final RemoteHost host;
     private final Map<Query, Known> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
+    private volatile long lastAnswerAt = Long.MIN_VALUE;
 
     RecentAnswers(RemoteHost host) {
         this.host = host;
@@ -41,13 +42,25 @@ final class RecentAnswers {
         return lookUp(query, ageMax).known().answer;
     }
 
-    void refresh(List<Query> queries, Duration ageMax) {
+    void refresh(List<Query> queries, Duration ageMax, boolean awaitAll) {
         for (Lookup lookup :
                 queries.stream().map(query -> lookUp(query, ageMax)).toList()) {
             await(lookup);
+            if (awaitAll) {
+                awaitWhileAnswersArrive(lookup);
+            }
             if (lookup.answered().getCount() > 0) {
                 return; // A silent server costs one wait, however many queries there are.
             }
+        }
+    }
+
+    /** Only a window of queries is in flight, so the last of many can wait long for a healthy server. */
+    private void awaitWhileAnswersArrive(Lookup lookup) {
+        long seen = Long.MIN_VALUE;
+        while (lookup.answered().getCount() > 0 && seen != lastAnswerAt) {
+            seen = lastAnswerAt;
+            await(host.process().callLocked(() -> waitingFrom(lastAnswerAt, lookup.known(), lookup.answered())));
         }
     }
 
@@ -73,11 +86,17 @@ final class RecentAnswers {
             host.mirror.fetch(query, (result, failure) -> {
                 if (result instanceof Answer answer) {
                     known.answer = answer;
+                    lastAnswerAt = host.process().scheduler().now();
                 }
                 known.answeredAt = host.process().scheduler().now();
                 known.answered.countDown();
             });
         }
-        return new Lookup(known, known.answered, host.uplink.isAnswering() ? known.askedAt + WAIT_NANOS - now : 0);
+        return waitingFrom(known.askedAt, known, known.answered);
+    }
+
+    private Lookup waitingFrom(long start, Known known, CountDownLatch answered) {
+        long left = start + WAIT_NANOS - host.process().scheduler().now();
+        return new Lookup(known, answered, host.uplink.isAnswering() ? left : 0);
     }
 }

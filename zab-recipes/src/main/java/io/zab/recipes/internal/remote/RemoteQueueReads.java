@@ -23,7 +23,7 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
     private static final Duration AGE_MAX = Duration.ofMillis(100);
 
     @Override
-    public void refresh(Set<String> queues) {
+    public void refresh(Set<String> queues, boolean awaitAll) {
         List<Query> queries = new ArrayList<>();
         for (String queue : queues) {
             queries.add(new Query.QueueBounds(queue));
@@ -31,7 +31,7 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
         }
         queries.add(new Query.LimitBytes());
         queries.add(new Query.UsedBytes());
-        views.refresh(queries, AGE_MAX);
+        views.refresh(queries, AGE_MAX, awaitAll);
     }
 
     @Override

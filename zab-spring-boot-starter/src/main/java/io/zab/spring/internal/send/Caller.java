@@ -1,5 +1,6 @@
 package io.zab.spring.internal.send;
 
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
@@ -12,7 +13,12 @@ final class Caller {
         return !TransactionSynchronizationManager.getResourceMap().isEmpty() && isInSynchronization();
     }
 
-    static boolean isInSynchronization() {
+    /** Covers the callbacks, and the commit itself, in which JPA flushes and calls its entity listeners. */
+    static boolean isCompletingTransaction() {
+        return isIn(AbstractPlatformTransactionManager.class.getName()) || isInSynchronization();
+    }
+
+    private static boolean isInSynchronization() {
         return isIn(TransactionSynchronizationUtils.class.getName());
     }
 

@@ -55,7 +55,7 @@ public final class PendingOffers implements TransactionSynchronization {
         // A callback's offer may miss the check before the commit.
         if (request instanceof PreparedOffer
                 && seenQueues.add(request.queue())
-                && (seenQueues.size() <= EARLY_QUEUES_MAX || Caller.isInSynchronization())) {
+                && (seenQueues.size() <= EARLY_QUEUES_MAX || Caller.isCompletingTransaction())) {
             OfferForecast.refresh(List.of(request));
         }
         buffer.reserve(request);

@@ -224,7 +224,7 @@ public final class SendBuffer implements AutoCloseable {
                 await(
                         timeoutNanos,
                         () -> traced.stream().allMatch(each -> each.outcome().isDone()));
-                refreshUnlocked(offers);
+                unlocked(() -> OfferForecast.refresh(offers));
             }
             requireCapacity(offers);
             if (closing) {
@@ -302,7 +302,7 @@ public final class SendBuffer implements AutoCloseable {
                 return own;
             }
             await(5 * POLL_NANOS, () -> false);
-            refreshUnlocked(offers);
+            unlocked(() -> OfferForecast.refresh(offers));
         }
     }
 
@@ -379,9 +379,10 @@ public final class SendBuffer implements AutoCloseable {
                     if (round.stream().allMatch(attempt -> attempt.outcome().isDone())) {
                         finishRound();
                         progress.signalAll();
-                        refreshUnlocked(backlogs.values().stream()
+                        List<PreparedRequest> oldest = backlogs.values().stream()
                                 .map(backlog -> backlog.entries.getFirst().request())
-                                .toList());
+                                .toList();
+                        unlocked(() -> OfferForecast.refreshBriefly(oldest));
                         beginRound();
                         progress.signalAll();
                     }
@@ -521,10 +522,10 @@ public final class SendBuffer implements AutoCloseable {
     }
 
     /** Releases the lock meanwhile, as {@link #await} does, so that no other thread waits for the round trip. */
-    private void refreshUnlocked(List<? extends PreparedRequest> requests) {
+    private void unlocked(Runnable roundTrip) {
         lock.unlock();
         try {
-            OfferForecast.refresh(requests);
+            roundTrip.run();
         } finally {
             lock.lock();
         }

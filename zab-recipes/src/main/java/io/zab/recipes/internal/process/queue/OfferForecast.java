@@ -52,10 +52,19 @@ public final class OfferForecast {
 
     /** Lets a client wait for its server's answers about the requests' queues. The caller must hold no lock. */
     public static void refresh(List<? extends PreparedRequest> requests) {
+        refresh(requests, true);
+    }
+
+    /** Like {@link #refresh}, but some of very many queues may keep their older answers. */
+    public static void refreshBriefly(List<? extends PreparedRequest> requests) {
+        refresh(requests, false);
+    }
+
+    private static void refresh(List<? extends PreparedRequest> requests, boolean awaitAll) {
         if (!requests.isEmpty()) {
             Set<String> queues = new LinkedHashSet<>();
             requests.forEach(request -> queues.add(request.queue()));
-            requests.get(0).process.views().queues().refresh(queues);
+            requests.get(0).process.views().queues().refresh(queues, awaitAll);
         }
     }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What a queue's handle reads before it proposes. No guarantee may depend on the answers. Any thread. */
 public interface QueueReads {
-    /** Waits briefly until a client has recent answers about these queues. The other methods never wait for a server. */
-    default void refresh(Set<String> queues) {}
+    /** Waits until a client has recent answers about these queues. The other methods never wait for a server. */
+    default void refresh(Set<String> queues, boolean awaitAll) {}
 
     /** Returns the bounds that the queue was created with; null if they are not known. */
     @Nullable
