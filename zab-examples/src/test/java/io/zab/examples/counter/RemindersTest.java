@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The leader-only task in docs/reference/state-machines.md. */
+/** A leader-only task that passes its epoch on, as advised in docs/reference/state-machines.md. */
 @Timeout(60)
 class RemindersTest {
     /** Sends due reminders once a second, but only while this node is the leader. */
