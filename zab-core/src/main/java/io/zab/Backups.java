@@ -32,7 +32,10 @@ public final class Backups {
      */
     public static Zxid create(Mount<?, ?, ?> mount, Snapshot state, Path file) {
         Objects.requireNonNull(mount, "mount");
-        return FirstBackup.create(mount, state, sourceOf(state), Objects.requireNonNull(file, "file"));
+        Path source = sourceOf(state);
+        Snapshot adopted =
+                mount.machine() instanceof VersionedSchema schema ? schema.adoptSchema(mount.version(), state) : state;
+        return FirstBackup.create(mount, adopted, source, Objects.requireNonNull(file, "file"));
     }
 
     /** Like {@link #create(Mount, Snapshot, Path)}, for the state of {@link ZabNodeBuilder#stateMachine}. */

@@ -11,6 +11,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link TypedStateMachine} that shares a node's log and snapshot with other state machines.
@@ -59,6 +60,14 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         if (version < 1) {
             throw new IllegalArgumentException(
                     "Mount \"" + name + "\" has version " + version + ". Versions start at 1");
+        }
+        if (machine instanceof VersionedSchema schema && schema.latestSchemaVersion() > version) {
+            LoggerFactory.getLogger(Mount.class)
+                    .warn(
+                            "Mount \"{}\" has version {}, so its schema will not reach version {}. Raise the version in Mount.of",
+                            name,
+                            version,
+                            schema.latestSchemaVersion());
         }
         this.id = id;
         this.name = name;

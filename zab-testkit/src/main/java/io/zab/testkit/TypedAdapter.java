@@ -6,6 +6,7 @@ import io.zab.Codec;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.VersionedSchema;
 import io.zab.testkit.internal.Replica;
 import io.zab.testkit.internal.StateFields;
 import java.io.DataInputStream;
@@ -17,6 +18,9 @@ record TypedAdapter<S>(S machine, Replica replica, Codec<?> codec) implements St
     /** Results have no codec, so the simulator compares their content as text. */
     @Override
     public byte[] apply(Transaction transaction) {
+        if (machine instanceof VersionedSchema schema) {
+            schema.migrateSchema(schema.latestSchemaVersion(), transaction);
+        }
         return StateFields.describe(replica.applier().apply(transaction)).getBytes(UTF_8);
     }
 

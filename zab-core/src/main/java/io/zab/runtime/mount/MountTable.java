@@ -5,6 +5,7 @@ import io.zab.SizedState;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.VersionedSchema;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
 import io.zab.storage.Checkpoint;
@@ -85,13 +86,25 @@ public final class MountTable {
             return result;
         }
         if (id == MountVersion.ACTIVATION_MOUNT) {
-            activate(MountVersion.decode(transaction.payload()));
+            applyActivation(transaction);
             return null;
         }
         // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
         MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;
         countInput(id, mount == null ? 0 : bytes);
         return mount == null ? null : mount.apply(decode(mount, transaction), transaction);
+    }
+
+    private void applyActivation(Transaction transaction) throws IOException {
+        MountVersion wanted = MountVersion.decode(transaction.payload());
+        MountVersion before = active.get(wanted.id());
+        MountSpec mount = activate(wanted);
+        if (mount != null
+                && mount.machine() instanceof VersionedSchema schema
+                && (before == null || before.version() < wanted.version())
+                && database.admits(transaction)) {
+            schema.migrateSchema(wanted.version(), transaction);
+        }
     }
 
     private void countInput(int id, long bytes) {

@@ -1,8 +1,12 @@
 package io.zab.testkit.cluster;
 
 import io.zab.Transaction;
+import io.zab.VersionedSchema;
 import io.zab.Zxid;
+import io.zab.protocol.control.MountVersion;
 import io.zab.testkit.internal.Replica;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
@@ -20,6 +24,9 @@ final class AppliedTransactions {
 
     synchronized void add(Transaction applied, int mount) {
         boolean full = entries.size() >= COUNT_MAX || bytes >= BYTES_MAX;
+        if (!full && mount == MountVersion.ACTIVATION_MOUNT) {
+            addActivation(applied);
+        }
         if (full || mount > Replica.APPLICATION_ID_MAX || entries.containsKey(applied.zxid())) {
             return;
         }
@@ -30,9 +37,22 @@ final class AppliedTransactions {
         entries.put(applied.zxid(), new Entry(mount, withPayload(applied, ByteBuffer.wrap(copy))));
     }
 
-    synchronized List<Transaction> of(int mount) {
+    private void addActivation(Transaction applied) {
+        try {
+            MountVersion active =
+                    MountVersion.decode(applied.payload().duplicate().rewind());
+            entries.put(
+                    applied.zxid(), new Entry(active.id(), withPayload(applied, Replica.activation(active.version()))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    synchronized List<Transaction> of(Replica replica) {
         return entries.values().stream()
-                .filter(entry -> entry.mount() == mount)
+                .filter(entry -> entry.mount() == replica.id())
+                .filter(entry -> replica.machine() instanceof VersionedSchema
+                        || !Replica.isActivation(entry.transaction().payload()))
                 .map(entry ->
                         withPayload(entry.transaction(), entry.transaction().payload()))
                 .toList();

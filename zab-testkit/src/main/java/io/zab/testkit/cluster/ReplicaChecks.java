@@ -124,7 +124,7 @@ final class ReplicaChecks {
 
     /** Passes the test's transactions to a check on another thread, because a repeated {@code apply} may block on a side effect. */
     private void replayInTime(Replica replica, Consumer<List<Transaction>> replay) {
-        List<Transaction> history = nodes.transactions().of(replica.id());
+        List<Transaction> history = nodes.transactions().of(replica);
         FutureTask<Boolean> check = new FutureTask<>(() -> replay.accept(history), true);
         Thread thread = new Thread(check, "zab-test-replay");
         thread.setDaemon(true);

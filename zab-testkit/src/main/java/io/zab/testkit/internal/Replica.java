@@ -9,6 +9,7 @@ import io.zab.StateMachine;
 import io.zab.Storage;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.VersionedSchema;
 import io.zab.ZabNodeBuilder;
 import io.zab.storage.RestoreFailures;
 import io.zab.storage.disk.InMemoryDisk;
@@ -16,6 +17,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,19 +40,40 @@ public record Replica(
         Loader loader) {
     public static final int APPLICATION_ID_MAX = 255;
 
+    /** Precedes the version in a recorded activation, so that a history can hold it among the commands. */
+    private static final ByteBuffer ACTIVATION =
+            ByteBuffer.wrap("\0zab-testkit activation\0".getBytes(StandardCharsets.UTF_8));
+
     public interface Loader {
         void restore(DataInputStream in) throws IOException;
     }
 
     public static <C> Replica typed(int id, String name, Codec<C> codec, TypedStateMachine<C, ?> machine) {
         Function<Transaction, @Nullable Object> applier = transaction -> {
+            ByteBuffer payload = transaction.payload();
+            if (machine instanceof VersionedSchema schema && isActivation(payload)) {
+                schema.migrateSchema(payload.getInt(ACTIVATION.limit()), transaction);
+                return null;
+            }
             try {
-                return machine.apply(codec.decodePayload(transaction.payload().duplicate()), transaction);
+                return machine.apply(codec.decodePayload(payload.duplicate()), transaction);
             } catch (IOException e) {
                 throw new UncheckedIOException("the codec cannot decode a command that it has encoded: " + e, e);
             }
         };
         return new Replica(id, name, machine, applier, machine::snapshot, machine::restore);
+    }
+
+    /** Returns the payload that makes a {@link VersionedSchema} migrate. */
+    public static ByteBuffer activation(int version) {
+        return ByteBuffer.allocate(ACTIVATION.limit() + Integer.BYTES)
+                .put(ACTIVATION.duplicate())
+                .putInt(version)
+                .flip();
+    }
+
+    public static boolean isActivation(ByteBuffer payload) {
+        return payload.mismatch(ACTIVATION) == ACTIVATION.limit();
     }
 
     /** Uses reflection, because the API deliberately gives no access to a state machine outside a read. */

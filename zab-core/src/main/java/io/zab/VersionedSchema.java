@@ -1,0 +1,24 @@
+package io.zab;
+
+/** Lets a {@link TypedOnDiskStateMachine} change its schema at the same log position on all nodes. */
+public interface VersionedSchema extends OnDiskState {
+    /** Returns the last mount version that changes the schema. A simulation, which has no mount, migrates to it before the first command. */
+    int latestSchemaVersion();
+
+    /**
+     * Brings the schema to a mount version that has just become active. The rules of {@code apply} hold: it must be deterministic, only
+     * {@link #commit} stores its changes, and an exception stops the node. It is not called for a restored snapshot.
+     *
+     * @param version may skip versions. Store it in the database, and ignore a version that is not higher than the stored one
+     * @param activation the position and time of the activation. Its payload is opaque
+     */
+    void migrateSchema(int version, Transaction activation);
+
+    /**
+     * Checks or completes the state that {@link Backups#create} has received, in which {@code version} will be active without a migration.
+     * The database is not open.
+     */
+    default Snapshot adoptSchema(int version, Snapshot state) {
+        return state;
+    }
+}
