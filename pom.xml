@@ -28,6 +28,7 @@
     <module>zab-micrometer</module>
     <module>zab-embedded</module>
     <module>zab-zookeeper</module>
+    <module>zab-sqlite</module>
     <module>zab-server</module>
     <module>zab-examples</module>
     <module>zab-spring-boot-starter</module>
@@ -45,6 +46,7 @@
     <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <!-- The oldest versions that an application may use. The wire classes are generated and compiled for this protobuf. -->
     <netty.oldest.version>4.1.100.Final</netty.oldest.version>
     <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
@@ -120,6 +122,11 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
+        <artifactId>zab-sqlite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -43,6 +43,11 @@
       </dependency>
       <dependency>
         <groupId>io.zab</groupId>
+        <artifactId>zab-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
         <artifactId>zab-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

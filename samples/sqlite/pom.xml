@@ -29,9 +29,8 @@
       <artifactId>zab-embedded</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
-      <version>3.53.4.0</version>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-sqlite</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

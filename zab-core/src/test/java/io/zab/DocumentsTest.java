@@ -213,6 +213,7 @@ class DocumentsTest {
                 "zab-micrometer",
                 "zab-embedded",
                 "zab-zookeeper",
+                "zab-sqlite",
                 "zab-spring-boot-starter",
                 "zab-server",
                 "zab-examples",

@@ -1,184 +1,96 @@
 package example.bank;
 
-import example.bank.Row.Account;
-import example.bank.Row.Transfer;
 import io.zab.Codec;
 import io.zab.Mount;
-import io.zab.Snapshot;
-import io.zab.StateDigest;
 import io.zab.Transaction;
-import io.zab.TypedOnDiskStateMachine;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.zab.sqlite.SqliteStateMachine;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
-/** Accounts and their transfers, in a SQLite database that survives a restart. */
-final class Bank implements TypedOnDiskStateMachine<Command, Result> {
-    private static final int LONG_QUERIES_MAX = 4;
+/** Accounts and their transfers, in a replicated SQLite database. */
+final class Bank extends SqliteStateMachine<Command, Result> {
+    private static final String SCHEMA = """
+            CREATE TABLE accounts (name TEXT PRIMARY KEY, balance INTEGER);
+            CREATE TABLE transfers (number INTEGER PRIMARY KEY, payer TEXT, payee TEXT, amount INTEGER, memo TEXT);
+            """;
 
-    private final Semaphore longQueries = new Semaphore(LONG_QUERIES_MAX);
-    private Path file;
-    private Sql db;
-    private long checksum; // the sum of all rows' hashes
+    record Account(String name, long balance) {}
+
+    record Transfer(long number, String payer, String payee, long amount, String memo) {}
+
+    Bank() {
+        super(List.of(SCHEMA));
+    }
 
     static Mount<Command, Result, Bank> newMount() {
         return Mount.of(1, "bank", 1, Codec.records(Command.class), new Bank()); // id, name, version
     }
 
     @Override
-    public byte[] open(Path folder) {
-        file = folder.resolve("bank.db");
-        db = new Sql(file);
-        try {
-            db.update("CREATE TABLE IF NOT EXISTS accounts (name TEXT PRIMARY KEY, balance INTEGER)");
-            db.update("CREATE TABLE IF NOT EXISTS transfers"
-                    + " (number INTEGER PRIMARY KEY, payer TEXT, payee TEXT, amount INTEGER, memo TEXT)");
-            db.update("CREATE TABLE IF NOT EXISTS zab AS SELECT NULL AS bookmark, 0 AS checksum");
-            db.commitSchema(); // throws if rows have changed
-            checksum =
-                    db.list("SELECT checksum FROM zab", row -> row.getLong(1)).get(0);
-            return db.list("SELECT bookmark FROM zab", row -> row.getBytes(1)).get(0); // null if it is new
-        } catch (RuntimeException e) {
-            db.close(); // zab closes only what has opened
-            throw e;
-        }
-    }
-
-    @Override
-    public void commit(byte[] bookmark) {
-        db.update("UPDATE zab SET bookmark = ?, checksum = ?", bookmark, checksum);
-        db.commit(); // stores the commands' changes and the bookmark, or neither
-    }
-
-    @Override
-    public void sync() {} // with synchronous=FULL, each commit is already durable
-
-    @Override
-    public void close() {
-        longQueries.acquireUninterruptibly(LONG_QUERIES_MAX); // waits until they have ended
-        longQueries.release(LONG_QUERIES_MAX);
-        db.close();
-    }
-
-    @Override
-    public Result apply(Command command, Transaction transaction) {
+    protected Result apply(Command command, Connection db, Transaction transaction) throws SQLException {
         if (command instanceof Command.Open open) {
-            if (open.balance() < 0 || account(open.account()).isPresent()) {
-                return new Result.Rejected("the account exists, or the balance is negative");
-            }
-            insert(new Account(open.account(), open.balance()));
+            require(open.balance() >= 0, "the balance is negative");
+            prepare(db, "INSERT INTO accounts (name, balance) VALUES (?, ?)", open.account(), open.balance())
+                    .execute();
             return new Result.Opened();
         }
         Command.Pay pay = (Command.Pay) command;
-        Account payer = account(pay.payer()).orElse(null);
-        Account payee = account(pay.payee()).orElse(null);
-        if (payer == null || payee == null || payer.equals(payee)) {
-            return new Result.Rejected("a transfer needs two different accounts that exist");
-        } else if (pay.amount() <= 0 || pay.amount() > Math.min(payer.balance(), Long.MAX_VALUE - payee.balance())) {
-            return new Result.Rejected("the balances do not allow an amount of " + pay.amount());
-        }
-        add(payer, -pay.amount());
-        add(payee, pay.amount());
-        long number = transferCount() + 1;
-        insert(new Transfer(number, pay.payer(), pay.payee(), pay.amount(), pay.memo()));
-        return new Result.Paid(number);
+        require(pay.amount() > 0 && !pay.payer().equals(pay.payee()), "a transfer needs an amount and two accounts");
+        add(db, pay.payer(), -pay.amount());
+        add(db, pay.payee(), pay.amount());
+        String sql = "INSERT INTO transfers (payer, payee, amount, memo) VALUES (?, ?, ?, ?) RETURNING number";
+        var insert = prepare(db, sql, pay.payer(), pay.payee(), pay.amount(), pay.memo());
+        return new Result.Paid(insert.executeQuery().getLong(1));
     }
 
-    private void add(Account before, long amount) {
-        Account after = new Account(before.name(), before.balance() + amount);
-        db.update("UPDATE accounts SET balance = ? WHERE name = ?", after.balance(), after.name());
-        checksum += Row.hash(after) - Row.hash(before);
+    private static void add(Connection db, String name, long amount) throws SQLException {
+        String sql = "UPDATE accounts SET balance = balance + ?1 WHERE name = ?2 AND balance + ?1 BETWEEN 0 AND ?3";
+        int changed = prepare(db, sql, amount, name, Long.MAX_VALUE).executeUpdate();
+        require(changed == 1, name + " has no account, or its balance does not allow a change of " + amount);
     }
 
-    private void insert(Row row) {
-        if (row instanceof Account a) {
-            db.update("INSERT INTO accounts (name, balance) VALUES (?, ?)", a.name(), a.balance());
-        } else if (row instanceof Transfer t) {
-            String sql = "INSERT INTO transfers (number, payer, payee, amount, memo) VALUES (?, ?, ?, ?, ?)";
-            db.update(sql, t.number(), t.payer(), t.payee(), t.amount(), t.memo());
-        }
-        checksum += Row.hash(row);
-    }
-
-    @Override
-    public Snapshot snapshot() {
-        Sql view = openView();
-        return out -> {
-            try (view) {
-                Sql.Sink<Row> write = row -> {
-                    out.writeBoolean(true);
-                    Row.CODEC.write(row, out);
-                };
-                view.forEach("SELECT * FROM accounts ORDER BY name", Account::of, write);
-                view.forEach("SELECT * FROM transfers ORDER BY number", Transfer::of, write);
-                out.writeBoolean(false);
-            }
-        };
-    }
-
-    private Sql openView() {
-        Sql view = new Sql(file);
-        try {
-            view.update("PRAGMA query_only = true");
-            view.list("SELECT 1 FROM zab", row -> 1); // the first read fixes what this connection sees
-            return view;
-        } catch (RuntimeException e) {
-            view.close();
-            throw e;
+    private static void require(boolean condition, String reason) throws SQLException {
+        if (!condition) {
+            throw new SQLException(reason); // undoes the whole command
         }
     }
 
     @Override
-    public void restore(DataInputStream in) throws IOException {
-        for (long rows = 1; in.readBoolean(); rows++) { // the database is new and open
-            insert(Row.CODEC.read(in));
-            if (rows % 10_000 == 0) {
-                db.commit(); // a restore may commit in steps, which keeps SQLite's own log small
-            }
+    protected Result rejected(Command command, SQLException cause) {
+        return new Result.Rejected(cause.getMessage());
+    }
+
+    static Optional<Account> account(Connection db, String name) throws SQLException {
+        ResultSet row =
+                prepare(db, "SELECT balance FROM accounts WHERE name = ?", name).executeQuery();
+        return row.next() ? Optional.of(new Account(name, row.getLong(1))) : Optional.empty();
+    }
+
+    static List<Transfer> transfersAfter(Connection db, long number) throws SQLException {
+        String sql = "SELECT number, payer, payee, amount, memo FROM transfers WHERE number > ? ORDER BY 1 LIMIT 100";
+        List<Transfer> found = new ArrayList<>();
+        for (ResultSet row = prepare(db, sql, number).executeQuery(); row.next(); ) {
+            found.add(
+                    new Transfer(row.getLong(1), row.getString(2), row.getString(3), row.getLong(4), row.getString(5)));
         }
+        return found;
     }
 
-    @Override
-    public StateDigest replicaDigest() {
-        long copy = checksum;
-        return StateDigest.of(1, out -> out.writeLong(copy));
+    static long transferCount(Connection db) throws SQLException {
+        return prepare(db, "SELECT max(number) FROM transfers").executeQuery().getLong(1);
     }
 
-    /** Runs a query on its own thread, beside later commands. Call this only inside {@code Mount.read}. */
-    <T> CompletableFuture<T> longQuery(Function<Sql, T> query) {
-        Sql view = openView();
-        if (!longQueries.tryAcquire()) {
-            view.close();
-            throw new IllegalStateException(LONG_QUERIES_MAX + " long queries are running. Try again later");
+    /** zab closes the statement when the command or query ends. */
+    private static PreparedStatement prepare(Connection db, String sql, Object... values) throws SQLException {
+        PreparedStatement statement = db.prepareStatement(sql);
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
         }
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            try (view) {
-                                return query.apply(view);
-                            } finally {
-                                longQueries.release();
-                            }
-                        },
-                        task -> new Thread(task, "long-query").start())
-                .copy(); // cancelling the original could skip the task, and keep its permit
-    }
-
-    Optional<Account> account(String name) {
-        return db.list("SELECT * FROM accounts WHERE name = ?", Account::of, name).stream()
-                .findFirst();
-    }
-
-    List<Transfer> transfersAfter(long number) {
-        return db.list("SELECT * FROM transfers WHERE number > ? ORDER BY number LIMIT 100", Transfer::of, number);
-    }
-
-    long transferCount() {
-        return db.list("SELECT max(number) FROM transfers", row -> row.getLong(1))
-                .get(0);
+        return statement;
     }
 }

@@ -3,6 +3,7 @@ package example.bank;
 import io.zab.Mount;
 import io.zab.embedded.Zab;
 import io.zab.recipes.job.Schedule;
+import io.zab.sqlite.Sqlite;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
@@ -21,7 +22,7 @@ public final class BankNode {
             // The recipes work beside the database. One node runs each report.
             zab.job("report", Schedule.every(Duration.ofMinutes(1)))
                     .run(run -> System.out.println(
-                            "report: " + bank.read(Bank::transferCount).get() + " transfers"));
+                            "report: " + Sqlite.query(bank, Bank::transferCount).get() + " transfers"));
             System.out.println("ready");
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -40,13 +41,13 @@ public final class BankNode {
                 return bank.propose(new Command.Pay(words[1], words[2], Long.parseLong(words[3]), words[4]))
                         .get();
             } else if (words[0].equals("balance") && words.length == 2) {
-                return bank.read(state -> state.account(words[1]))
+                return Sqlite.query(bank, db -> Bank.account(db, words[1]))
                         .get()
                         .map(String::valueOf)
                         .orElse("absent");
             } else if (words[0].equals("list") && words.length == 2) {
                 long after = Long.parseLong(words[1]);
-                return bank.read(state -> state.transfersAfter(after)).get();
+                return Sqlite.query(bank, db -> Bank.transfersAfter(db, after)).get();
             }
             return "Use " + COMMANDS;
         } catch (NumberFormatException e) {

@@ -2,7 +2,6 @@ package example.bank;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.zab.Backups;
 import io.zab.Codec;
@@ -10,16 +9,13 @@ import io.zab.Mount;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
+import io.zab.sqlite.Sqlite;
 import io.zab.testkit.Simulation;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +41,7 @@ class BankTest {
 
         cluster.restart(2);
 
-        assertEquals(1, cluster.get(2).read(Bank::transferCount).get());
+        assertEquals(1, Sqlite.query(cluster.get(2), Bank::transferCount).get());
         cluster.assertReplicasAgree();
         cluster.assertStateSurvivesRestore();
     }
@@ -69,7 +65,10 @@ class BankTest {
     }
 
     private static long balance(Mount<Command, Result, Bank> bank, String name) throws Exception {
-        return bank.read(state -> state.account(name)).get().orElseThrow().balance();
+        return Sqlite.query(bank, db -> Bank.account(db, name))
+                .get()
+                .orElseThrow()
+                .balance();
     }
 
     @Test
@@ -90,7 +89,7 @@ class BankTest {
             }
 
             assertEquals(70, balance(bank, "alice"));
-            assertEquals(1, bank.read(Bank::transferCount).get());
+            assertEquals(1, Sqlite.query(bank, Bank::transferCount).get());
         }
     }
 
@@ -110,67 +109,6 @@ class BankTest {
     }
 
     @Test
-    void commandsWorkOnTheSchemaOfALaterRelease() {
-        Bank bank = new Bank();
-        bank.open(folder);
-        bank.close();
-        try (Sql later = new Sql(folder.resolve("bank.db"))) {
-            later.update("ALTER TABLE accounts ADD COLUMN note TEXT");
-            later.update("ALTER TABLE transfers ADD COLUMN fee INTEGER DEFAULT 0");
-            later.commit();
-        }
-
-        bank.open(folder);
-        bank.apply(new Command.Open("alice", 100), null);
-        bank.apply(new Command.Open("bob", 0), null);
-        bank.apply(new Command.Pay("alice", "bob", 30, "rent"), null);
-
-        assertEquals(List.of(new Row.Transfer(1, "alice", "bob", 30, "rent")), bank.transfersAfter(0));
-        bank.close();
-    }
-
-    @Test
-    void longQuerySeesEveryEarlierCommand() throws Exception {
-        var bank = Bank.newMount();
-        try (Zab zab = Zab.inMemory(builder -> builder.mount(bank))) {
-            payRent(bank);
-
-            assertEquals(List.of(30L), totalPaid(bank));
-        }
-    }
-
-    private static List<Long> totalPaid(Mount<Command, Result, Bank> bank) throws Exception {
-        Function<Sql, List<Long>> total = view -> view.list("SELECT sum(amount) FROM transfers", row -> row.getLong(1));
-        var report = bank.read(state -> state.longQuery(total)).thenCompose(running -> running);
-        return report.get();
-    }
-
-    @Test
-    void longQueryKeepsItsViewAndCloseWaitsForIt() throws Exception {
-        Bank bank = new Bank();
-        bank.open(folder);
-        bank.apply(new Command.Open("alice", 100), null);
-        bank.commit(new byte[1]);
-        CompletableFuture<Void> resume = new CompletableFuture<>();
-        var names = bank.longQuery(view -> {
-            resume.join();
-            return view.list("SELECT name FROM accounts", row -> row.getString(1));
-        });
-        // A cancelled query and a failed one also return their permits.
-        bank.longQuery(view -> 1).cancel(true);
-        bank.longQuery(view -> view.list("DELETE FROM accounts RETURNING name", row -> 1));
-        bank.apply(new Command.Open("bob", 0), null);
-        bank.commit(new byte[2]);
-
-        var closed = CompletableFuture.runAsync(bank::close);
-
-        assertThrows(TimeoutException.class, () -> closed.get(200, TimeUnit.MILLISECONDS));
-        resume.complete(null);
-        assertEquals(List.of("alice"), names.get());
-        closed.get();
-    }
-
-    @Test
     void salvageOfAStoppedNodeHoldsTheDatabase() throws Exception {
         Path dataDir = folder.resolve("data");
         Path backup = folder.resolve("bank.backup");
@@ -185,7 +123,9 @@ class BankTest {
 
         Bank loaded = new Bank();
         Backups.load(backup, Mount.of(1, "bank", 1, Codec.records(Command.class), loaded));
-        assertEquals(30, loaded.account("bob").orElseThrow().balance());
+        assertEquals(
+                30,
+                Sqlite.read(loaded, db -> Bank.account(db, "bob")).orElseThrow().balance());
         loaded.close();
     }
 }

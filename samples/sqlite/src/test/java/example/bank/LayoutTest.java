@@ -9,6 +9,5 @@ class LayoutTest {
     @Test
     void layoutsStayCompatible() {
         Layouts.assertCompatible(Codec.records(Command.class), Path.of("src/test/layouts/commands.txt"));
-        Layouts.assertCompatible(Row.CODEC, Path.of("src/test/layouts/rows.txt"));
     }
 }

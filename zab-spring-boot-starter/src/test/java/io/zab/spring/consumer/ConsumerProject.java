@@ -19,6 +19,7 @@ final class ConsumerProject {
             "zab-recipes",
             "zab-embedded",
             "zab-zookeeper",
+            "zab-sqlite",
             "zab-testkit",
             "zab-micrometer",
             "zab-spring-boot-starter");

@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.spring.Contexts;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(1800)
 class SqliteSampleTest {
+    private static final String NOTES = "example.notes.NotesNode";
+
     private static ConsumerProject project;
     private static Path jar;
 
@@ -89,6 +96,44 @@ class SqliteSampleTest {
         }
     }
 
+    @Test
+    void existingFileMovesIntoThreeProcessesAndOutlivesItsFirstNode() throws Exception {
+        try (Connection old = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("old.db"))) {
+            old.createStatement()
+                    .executeUpdate(
+                            "CREATE TABLE notes (id INTEGER PRIMARY KEY, text, at); INSERT INTO notes (id) VALUES (40)");
+        }
+        try (ChildProcess move = ChildProcess.java(
+                directory, "-cp", jar.toString(), NOTES, "move-in", "old.db", "first.backup", "data/1")) {
+            move.awaitExit(0);
+        }
+        String peers = Contexts.peers(3);
+        try (ChildProcess second = startNotes(2, peers);
+                ChildProcess third = startNotes(3, peers)) {
+            try (ChildProcess first = startNotes(1, peers)) {
+                ask(first, "add-voters", "nodes 2 and 3 vote");
+                ask(second, "milk", "note 41 of 2");
+                ask(third, "tea", "note 42 of 3");
+            }
+            Files.move(directory.resolve("data/1"), directory.resolve("lost"));
+            try (ChildProcess first = startNotes(1, peers)) {
+                ask(first, "bread", "note 43 of 4");
+            }
+        }
+    }
+
+    private ChildProcess startNotes(int id, String peers) throws IOException {
+        var settings =
+                new TreeMap<>(Map.of("ZAB_CLUSTER", "notes", "ZAB_JOIN_ONLY", "true", "ZAB_TLS_ENABLED", "false"));
+        settings.putAll(Map.of("ZAB_PEERS", peers, "ZAB_ID", "" + id, "ZAB_DATA_DIR", "data/" + id));
+        return ChildProcess.java(directory, settings, "-cp", jar.toString(), NOTES);
+    }
+
+    private static void ask(ChildProcess node, String line, String answer) throws Exception {
+        node.type(line);
+        node.awaitOutput(answer);
+    }
+
     /** Kills one, two or all nodes under load, and starts them again. */
     private void killSome(BankCluster cluster) throws Exception {
         List<Integer> ids = new ArrayList<>(IDS);
@@ -145,7 +190,9 @@ class SqliteSampleTest {
     }
 
     private static List<File> databases(BankCluster cluster, int id) {
-        return cluster.files(id, "state").stream().filter(File::isDirectory).toList();
+        return cluster.files(id, "state").stream()
+                .filter(file -> file.isDirectory() && !file.getName().contains(".copy-"))
+                .toList();
     }
 
     private static long databaseBytes(BankCluster cluster, int id) {

@@ -1,0 +1,163 @@
+package io.zab.sqlite;
+
+import java.nio.file.Path;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.Codes;
+
+/** A connection for the module's own SQL. Not thread-safe. */
+final class Database implements AutoCloseable {
+    static final String FILE = "database.sqlite";
+
+    final SQLiteConnection connection;
+    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+
+    private Database(String name, boolean readOnly) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(readOnly);
+        config.setGetGeneratedKeys(false);
+        connection = (SQLiteConnection) config.createConnection("jdbc:sqlite:" + name);
+        // This begins no transaction, and keeps the driver from ending one.
+        connection.getConnectionConfig().setAutoCommit(false);
+    }
+
+    static Database inMemory() throws SQLException {
+        return new Database(":memory:", false);
+    }
+
+    static Database writable(Path file) throws SQLException {
+        return new Database(file.toUri().toString(), false);
+    }
+
+    static Database readOnly(Path file) throws SQLException {
+        return new Database(file.toUri().toString(), true);
+    }
+
+    /** Opens a connection that keeps seeing the last commit. */
+    static Database view(Path file) throws SQLException {
+        Database view = readOnly(file);
+        try {
+            view.beginRead();
+            return view;
+        } catch (SQLException e) {
+            try (view) {
+                throw e;
+            }
+        }
+    }
+
+    void beginRead() throws SQLException {
+        update("BEGIN");
+        number("SELECT count(*) FROM zab_state");
+    }
+
+    /** Runs any number of statements. */
+    void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+
+    /** Runs a statement with a constant text, which stays prepared. */
+    void update(String sql, @Nullable Object... values) throws SQLException {
+        PreparedStatement statement = prepared.remove(sql); // The driver may finalize a statement that fails.
+        if (statement == null) {
+            statement = connection.prepareStatement(sql);
+        }
+        bind(statement, values).executeUpdate();
+        prepared.put(sql, statement);
+    }
+
+    /** Returns the first value of the first row. */
+    @Nullable
+    Object value(String sql, @Nullable Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row = bind(statement, values).executeQuery()) {
+            return row.next() ? row.getObject(1) : null;
+        }
+    }
+
+    long number(String sql, Object... values) throws SQLException {
+        return value(sql, values) instanceof Number number ? number.longValue() : 0;
+    }
+
+    /** Returns all rows as text, with an empty string for NULL. */
+    List<String[]> rows(String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet found = bind(statement, values).executeQuery()) {
+            List<String[]> rows = new ArrayList<>();
+            while (found.next()) {
+                String[] row = new String[found.getMetaData().getColumnCount()];
+                for (int i = 0; i < row.length; i++) {
+                    row[i] = Objects.requireNonNullElse(found.getString(i + 1), "");
+                }
+                rows.add(row);
+            }
+            return rows;
+        }
+    }
+
+    List<String> column(String sql, Object... values) throws SQLException {
+        return rows(sql, values).stream().map(row -> row[0]).toList();
+    }
+
+    private static PreparedStatement bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+        return statement;
+    }
+
+    /** Returns a name for a table's rowid, or null if it has none or its columns hide all three. */
+    @Nullable
+    String rowidOf(String table) throws SQLException {
+        return (String) value("""
+                SELECT column1 FROM (VALUES ('rowid'), ('_rowid_'), ('oid')), pragma_table_list(?1)
+                WHERE NOT wr AND column1 NOT IN (SELECT lower(name) FROM pragma_table_xinfo(?1))""", table);
+    }
+
+    /** Makes full-text indexes write their buffers. */
+    void flushIndexes() throws SQLException {
+        update("SAVEPOINT zab_local_flush");
+        update("RELEASE zab_local_flush");
+    }
+
+    /** Parses the schema and the statistics again, as a restart would. */
+    void reloadSchema() throws SQLException {
+        flushIndexes();
+        execute("PRAGMA writable_schema = RESET; SELECT 1 FROM sqlite_schema LIMIT 0");
+    }
+
+    /** Replaces definitions, by their rowid in the schema. They must describe the same stored rows. */
+    void redefine(Map<String, String> definitions) throws SQLException {
+        execute("PRAGMA writable_schema = ON");
+        for (Map.Entry<String, String> each : definitions.entrySet()) {
+            update("UPDATE sqlite_schema SET sql = ? WHERE rowid = ?", each.getValue(), each.getKey());
+        }
+        reloadSchema();
+    }
+
+    /** Copies the pages that this connection sees. */
+    void copyTo(Path file) throws SQLException {
+        int code = connection.getDatabase().backup("main", file.toAbsolutePath().toString(), null);
+        if (code != Codes.SQLITE_OK) {
+            throw new SQLException("Cannot write " + file + ": " + SQLiteErrorCode.getErrorCode(code));
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

@@ -1,0 +1,226 @@
+package io.zab.sqlite;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends a connection to the application for one command or query. The driver's objects stay behind proxies, so all SQL and all errors pass
+ * through a subclass, and no statement, cursor or setting outlives the loan.
+ */
+abstract class GuardedConnection {
+    private static final Object[] NO_ARGUMENTS = {};
+
+    private record Mark(int getSavepointId, String getSavepointName) implements Savepoint {}
+
+    private final Connection lent;
+    private final Set<AutoCloseable> unclosed = new LinkedHashSet<>();
+    private int savepoints;
+    private int rollbacks;
+    private boolean ended;
+
+    GuardedConnection(Connection driver) {
+        this.lent = (Connection) new Handle(driver, null, List.of()).as(Connection.class);
+    }
+
+    /** Throws if the statement must not be prepared. */
+    abstract void admit(SqlText statement) throws SQLException;
+
+    /** Throws if the command or query can no longer succeed. */
+    abstract void requireUsable() throws SQLException;
+
+    abstract void onFailure(Throwable failure);
+
+    void onExecuted(SqlText statement) throws SQLException {}
+
+    void onRollback() {}
+
+    final <T extends @Nullable Object> T lendTo(Sqlite.Query<T> work) throws SQLException {
+        try {
+            return work.run(lent);
+        } finally {
+            end();
+        }
+    }
+
+    private synchronized void end() {
+        ended = true;
+        for (AutoCloseable each : unclosed) {
+            try {
+                each.close();
+            } catch (Exception e) {
+                onFailure(e);
+            }
+        }
+    }
+
+    private final class Handle implements InvocationHandler {
+        private final Object target;
+        private final @Nullable Object parent;
+        private final int rollbacksBefore = rollbacks;
+        private List<SqlText> statements;
+
+        Handle(Object target, @Nullable Object parent, List<SqlText> statements) {
+            this.target = target;
+            this.parent = parent;
+            this.statements = statements;
+        }
+
+        Object as(Class<?> type) {
+            return Proxy.newProxyInstance(Handle.class.getClassLoader(), new Class<?>[] {type}, this);
+        }
+
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws SQLException {
+            Object[] args = given == null ? NO_ARGUMENTS : given;
+            synchronized (GuardedConnection.this) {
+                return switch (method.getName()) {
+                    case "equals" -> proxy == args[0];
+                    case "hashCode" -> System.identityHashCode(proxy);
+                    case "toString" -> "zab-sqlite " + target.getClass().getSimpleName();
+                    case "isClosed" -> ended ? Boolean.TRUE : call(method, args);
+                    case "close" -> !ended && unclosed.remove(target) ? call(method, args) : null;
+                    case "isWrapperFor" -> ((Class<?>) args[0]).isInstance(proxy);
+                    case "unwrap" -> unwrap(proxy, (Class<?>) args[0]);
+                    case "getConnection" -> lent;
+                    case "getStatement" -> parent instanceof Statement ? parent : null;
+                    // These would end the transaction, outlast the command, or depend on this node's speed.
+                    case "commit",
+                            "abort",
+                            "cancel",
+                            "setAutoCommit",
+                            "setReadOnly",
+                            "setTransactionIsolation",
+                            "setTypeMap",
+                            "setQueryTimeout" -> null;
+                    default -> use(proxy, method, args);
+                };
+            }
+        }
+
+        private Object unwrap(Object proxy, Class<?> type) throws SQLException {
+            if (!type.isInstance(proxy)) {
+                throw SqlRules.refusal(
+                        "unwrap(" + type.getName() + ")", "the driver's own API is not replicated. Use JDBC");
+            }
+            return proxy;
+        }
+
+        private @Nullable Object use(Object proxy, Method method, Object[] args) throws SQLException {
+            if (ended) {
+                // An SQLException would reject the command, but not on a node that has just restarted.
+                throw new IllegalStateException(
+                        "A connection, statement or result set was used after its command or query had ended. Do not keep it in a field or a result");
+            }
+            requireUsable();
+            String name = method.getName();
+            if (name.equals("rollback") || name.equals("setSavepoint") || name.equals("releaseSavepoint")) {
+                return controlSavepoint(name, args);
+            } else if (name.equals("getURL") && target instanceof DatabaseMetaData) {
+                return "jdbc:sqlite:" + Database.FILE;
+            } else if (target instanceof ResultSet rows) {
+                if (rollbacks != rollbacksBefore) {
+                    // SQLite aborts the cursor only if some command since the last commit has changed the schema.
+                    throw SqlRules.refusal(
+                            "A result set from before a rollback to a savepoint",
+                            "it may be invalid. Read its rows first");
+                }
+                Class<?> wanted = args.length == 1
+                        ? method.getReturnType()
+                        : args.length == 2 && args[1] instanceof Class<?> type ? type : void.class;
+                if (UtcTimes.TYPES.contains(wanted)) {
+                    int column = args[0] instanceof Integer index ? index : rows.findColumn((String) args[0]);
+                    return UtcTimes.read((ResultSet) proxy, column, wanted);
+                }
+            }
+            boolean executes = name.startsWith("execute");
+            if ((executes || name.startsWith("prepare") || name.equals("addBatch")) && args.length > 0) {
+                args[0] = admitAll(name, Objects.requireNonNullElse((String) args[0], ""));
+                if (statements.size() > 1) {
+                    return updateEach((Statement) proxy, method);
+                }
+            }
+            if (executes || name.equals("addBatch")) {
+                statements.forEach(statement -> rollbacks += statement.verb().equals("ROLLBACK") ? 1 : 0);
+            }
+            Object result = call(method, args);
+            if (executes && !statements.isEmpty()) {
+                onExecuted(statements.get(0));
+            }
+            if (result == null || !Wrapper.class.isAssignableFrom(method.getReturnType())) {
+                return result;
+            } else if (AutoCloseable.class.isAssignableFrom(method.getReturnType())) {
+                unclosed.add((AutoCloseable) result);
+            }
+            return new Handle(result, proxy, name.startsWith("prepare") ? statements : List.of())
+                    .as(method.getReturnType());
+        }
+
+        private Number updateEach(Statement proxy, Method method) throws SQLException {
+            long rows = 0;
+            for (SqlText statement : List.copyOf(statements)) {
+                rows += proxy.executeLargeUpdate(statement.sql());
+            }
+            if (method.getReturnType() == int.class) {
+                return (int) rows;
+            }
+            return rows;
+        }
+
+        private String admitAll(String method, String sql) throws SQLException {
+            SqlText text = SqlText.of(sql);
+            statements = text.statements();
+            for (SqlText statement : statements) {
+                admit(statement);
+            }
+            if (statements.size() != 1 && !method.endsWith("Update")) {
+                throw SqlRules.refusal(
+                        "SQL with " + statements.size() + " statements",
+                        method + " runs exactly one. Use Statement.executeUpdate");
+            }
+            return text.withAbortForRollback();
+        }
+
+        private @Nullable Object call(Method method, Object[] args) throws SQLException {
+            try {
+                return method.invoke(target, args);
+            } catch (ReflectiveOperationException e) {
+                Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                onFailure(cause);
+                // The driver reports some mistakes, such as a wrong parameter index, as runtime exceptions.
+                throw cause instanceof SQLException sql
+                        ? sql
+                        : new SQLException(
+                                method.getName() + " threw " + cause.getClass().getName(), cause);
+            }
+        }
+    }
+
+    /** The driver would number the savepoints across commands. */
+    private @Nullable Savepoint controlSavepoint(String method, Object[] args) throws SQLException {
+        try (Statement statement = lent.createStatement()) {
+            if (method.equals("setSavepoint")) {
+                statement.execute("SAVEPOINT jdbc_" + ++savepoints);
+                return new Mark(savepoints, args.length == 0 ? "" : String.valueOf(args[0]));
+            } else if (args.length == 0) {
+                onRollback();
+            } else {
+                statement.execute((method.equals("rollback") ? "ROLLBACK TO" : "RELEASE") + " jdbc_"
+                        + ((Savepoint) args[0]).getSavepointId());
+            }
+            return null;
+        }
+    }
+}

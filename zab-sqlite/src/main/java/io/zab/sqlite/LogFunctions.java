@@ -1,0 +1,202 @@
+package io.zab.sqlite;
+
+import io.zab.Transaction;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.Function;
+import org.sqlite.core.Codes;
+
+/** Replaces SQLite's functions whose results differ between nodes. The replacements also serve defaults, triggers and views. */
+final class LogFunctions implements AutoCloseable {
+    static final List<String> TIME_FUNCTIONS =
+            List.of("date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff");
+
+    private static final List<String> REFUSED =
+            List.of("sqlite_version", "sqlite_source_id", "sqlite_compileoption_get", "sqlite_compileoption_used");
+    private static final int RANDOM_BYTES_MAX = 16 << 20;
+
+    private interface Body {
+        @Nullable
+        Object call(List<@Nullable Object> args) throws SQLException;
+    }
+
+    private final Database db;
+    private final Consumer<Throwable> onLocalFailure;
+    private final MessageDigest sha256 = sha256();
+
+    /** Still has the built-in functions. */
+    private @Nullable Database calculator;
+
+    private long zxid;
+    private long millis;
+    private long randomBlocks;
+    private long changesBefore;
+    private long clockReads;
+
+    LogFunctions(Database db, Consumer<Throwable> onLocalFailure) throws SQLException {
+        this.db = db;
+        this.onLocalFailure = onLocalFailure;
+        for (String name : TIME_FUNCTIONS) {
+            define(name, name.equals("timediff") ? 2 : -1, Function.FLAG_DETERMINISTIC, args -> time(name, args));
+        }
+        define("current_date", 0, 0, args -> now().substring(0, 10));
+        define("current_time", 0, 0, args -> now().substring(11, 19));
+        define("current_timestamp", 0, 0, args -> now().substring(0, 19).replace('T', ' '));
+        // Like SQLite's, it is never the one value that has no abs().
+        define(
+                "random",
+                0,
+                0,
+                args -> Math.max(
+                        -Long.MAX_VALUE,
+                        ByteBuffer.wrap(randomBytes(Long.BYTES)).getLong()));
+        define(
+                "randomblob",
+                1,
+                0,
+                args -> randomBytes(
+                        calculate("CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
+        define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
+        for (String name : REFUSED) {
+            define(name, -1, 0, args -> {
+                throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");
+            });
+        }
+    }
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Starts a command, for which {@code script} is 0, or one of the scripts that share an activation. */
+    void begin(Transaction transaction, int script) throws SQLException {
+        zxid = transaction.zxid().value();
+        millis = transaction.leaderTime().toEpochMilli();
+        randomBlocks = (long) script << 40;
+        changesBefore = db.connection.getDatabase().total_changes();
+        clockReads = 0;
+    }
+
+    /** Returns how often the {@link #TIME_FUNCTIONS} have been asked for the present time in this command. */
+    long clockReads() {
+        return clockReads;
+    }
+
+    private String now() {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+
+    private @Nullable Object time(String name, List<@Nullable Object> args) throws SQLException {
+        int first = name.equals("strftime") ? 1 : 0;
+        boolean hasModifiers = !name.equals("timediff");
+        if (args.size() == first) {
+            args.add("now");
+        }
+        for (int i = first; i < args.size(); i++) {
+            String word = args.get(i) instanceof String text ? text.split("\0", 2)[0].toLowerCase(Locale.ROOT) : "";
+            if (i > first && hasModifiers) {
+                if (word.equals("localtime") || word.equals("utc")) {
+                    throw SqlRules.refusal(
+                            "The modifier '" + word + "'",
+                            "it depends on the node's time zone. Store UTC, and convert it in a query");
+                }
+            } else if (word.equals("now") || word.equals("subsec") || word.equals("subsecond")) {
+                clockReads++;
+                args.set(i, now());
+                if (hasModifiers && !word.equals("now")) {
+                    args.add("subsec");
+                }
+            }
+        }
+        return calculate(name + "(" + String.join(",", Collections.nCopies(args.size(), "?")) + ")", args);
+    }
+
+    private @Nullable Object calculate(String expression, List<@Nullable Object> args) throws SQLException {
+        if (calculator == null) {
+            calculator = Database.inMemory();
+        }
+        return calculator.value("SELECT " + expression, args.toArray());
+    }
+
+    /** Every release must compute the same bytes, because it replays the log of earlier ones. */
+    private byte[] randomBytes(long count) throws SQLException {
+        if (count > RANDOM_BYTES_MAX) {
+            throw SqlRules.refusal(
+                    "randomblob(" + count + ")",
+                    "it could exhaust every node's heap. Use at most " + RANDOM_BYTES_MAX + " bytes");
+        }
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, count));
+        while (bytes.hasRemaining()) {
+            byte[] block = sha256.digest(ByteBuffer.allocate(3 * Long.BYTES)
+                    .putLong(zxid)
+                    .putLong(millis)
+                    .putLong(randomBlocks++)
+                    .array());
+            bytes.put(block, 0, Math.min(block.length, bytes.remaining()));
+        }
+        return bytes.array();
+    }
+
+    private void define(String name, int arity, int flags, Body body) throws SQLException {
+        Function.create(db.connection, name, new Replacement(body), arity, flags);
+    }
+
+    private final class Replacement extends Function {
+        private final Body body;
+
+        Replacement(Body body) {
+            this.body = body;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            try {
+                List<@Nullable Object> values = new ArrayList<>();
+                for (int i = 0; i < args(); i++) {
+                    switch (value_type(i)) {
+                        case Codes.SQLITE_INTEGER -> values.add(value_long(i));
+                        case Codes.SQLITE_FLOAT -> values.add(value_double(i));
+                        case Codes.SQLITE_NULL -> values.add(null);
+                        default -> values.add(value_text(i));
+                    }
+                }
+                Object value = body.call(values);
+                if (value instanceof Double real) {
+                    result(real.doubleValue());
+                } else if (value instanceof Number integer) {
+                    result(integer.longValue());
+                } else if (value instanceof byte[] blob) {
+                    result(blob);
+                } else if (value instanceof String text) {
+                    result(text);
+                }
+            } catch (SQLException | RuntimeException | Error e) {
+                // SQLite reports any failure of a function as bad SQL.
+                if (Failures.isLocal(e)) {
+                    onLocalFailure.accept(e);
+                }
+                error(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        if (calculator != null) {
+            calculator.close();
+        }
+    }
+}

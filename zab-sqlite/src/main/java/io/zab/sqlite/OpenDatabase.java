@@ -1,0 +1,92 @@
+package io.zab.sqlite;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The connections to the database in one folder. */
+record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal) {
+    private static final int CACHE_KIB = 16 << 10;
+
+    static OpenDatabase in(Path folder, Migrations migrations) throws IOException, SQLException {
+        Path file = folder.resolve(Database.FILE);
+        boolean isNew;
+        try (Stream<Path> files = Files.list(folder)) {
+            isNew = files.findAny().isEmpty();
+        }
+        // SQLite would delete the WAL of an empty file.
+        if (!isNew && (!Files.exists(file) || Files.size(file) == 0)) {
+            throw new IOException(
+                    file
+                            + " is missing or empty. If another state machine wrote this folder, move its data in with Sqlite.file");
+        }
+        Database db = Database.writable(file);
+        try {
+            db.execute("PRAGMA cache_size = -" + CACHE_KIB + (isNew ? "; PRAGMA auto_vacuum = FULL" : ""));
+            WriteAheadLog.enable(db);
+            if (isNew) {
+                Migrations.createTables(db);
+            }
+            migrations.verify(db);
+            return new OpenDatabase(folder, new Writer(db), new Readers(file), new WriteAheadLog(db, folder));
+        } catch (Throwable t) {
+            try (db) {
+                throw t;
+            }
+        }
+    }
+
+    Database view() throws SQLException {
+        return Database.view(folder.resolve(Database.FILE));
+    }
+
+    <T extends @Nullable Object> T read(Sqlite.Query<T> query) throws SQLException {
+        if (!writer.hasUncommittedCommandsOfThisThread()) {
+            return readers.run(query, () -> false);
+        }
+        writer.db.execute("PRAGMA query_only = ON");
+        try {
+            return Readers.runOn(writer.db, query, () -> false);
+        } finally {
+            writer.db.execute("PRAGMA query_only = OFF");
+        }
+    }
+
+    Path export(Path file, BooleanSupplier cancelled) throws IOException {
+        // SQLite would apply the WAL or journal of an earlier file to the new one.
+        for (String suffix : ExistingFile.SUFFIXES) {
+            if (Files.exists(Path.of(file + suffix))) {
+                throw new FileAlreadyExistsException(file + suffix, null, "it exists. Export to another name");
+            }
+        }
+        Path parent = file.toAbsolutePath().resolveSibling("");
+        try (ScratchFolder scratch = ScratchFolder.in(parent)) {
+            try (Database view = view()) {
+                view.copyTo(scratch.database());
+            }
+            try (Database copy = Database.writable(scratch.database())) {
+                copy.execute("PRAGMA journal_mode = DELETE; " + Migrations.DROP_TABLES);
+            }
+            if (!cancelled.getAsBoolean()) {
+                Files.move(scratch.database(), file);
+                WriteAheadLog.syncFolder(parent);
+            }
+            return file;
+        } catch (SQLException e) {
+            throw new IOException("Cannot export to " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The writer closes last, so that it can move the WAL into the database. */
+    void close() throws IOException, SQLException {
+        try (writer;
+                wal) {
+            readers.close();
+        }
+    }
+}

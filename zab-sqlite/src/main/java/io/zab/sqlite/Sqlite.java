@@ -1,0 +1,99 @@
+package io.zab.sqlite;
+
+import io.zab.Backups;
+import io.zab.Mount;
+import io.zab.QueryView;
+import io.zab.Snapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Queries a {@link SqliteStateMachine}, and moves ordinary SQLite files in and out. */
+public final class Sqlite {
+    /**
+     * Reads one commit of the database.
+     *
+     * @param <T> the type of the result
+     */
+    @FunctionalInterface
+    public interface Query<T extends @Nullable Object> {
+        /** Returns the result. The connection is read-only, and its statements and result sets are closed afterwards. */
+        T run(Connection db) throws SQLException;
+    }
+
+    private Sqlite() {}
+
+    /**
+     * Runs a linearizable query beside later commands, with the node's default deadline. The deadline or a cancellation interrupts its SQL.
+     *
+     * @return completes with the result or with what the query threw, or fails like {@link Mount#query(QueryView.Opener)}
+     */
+    public static <T extends @Nullable Object> CompletableFuture<T> query(
+            Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, Query<T> query) {
+        return mount.query(opener(query));
+    }
+
+    /** Like {@link #query(Mount, Query)}, with its own deadline. */
+    public static <T extends @Nullable Object> CompletableFuture<T> query(
+            Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, Query<T> query, Duration deadline) {
+        return mount.query(opener(query), deadline);
+    }
+
+    private static <T extends @Nullable Object> QueryView.Opener<SqliteStateMachine<?, ?>, T> opener(Query<T> query) {
+        Objects.requireNonNull(query, "query");
+        return machine -> {
+            // A later commit is as linearizable as this one, so the apply thread need not fix the view.
+            Readers readers = machine.opened().readers();
+            return cancelled -> readers.run(query, cancelled);
+        };
+    }
+
+    /**
+     * Runs a query on the calling thread: inside {@link Mount#readLocal} or another read, in a simulation's check, or after {@link Backups#load}.
+     *
+     * @throws IllegalStateException if the query throws an {@link SQLException}, which is the cause
+     */
+    public static <T extends @Nullable Object> T read(SqliteStateMachine<?, ?> machine, Query<T> query) {
+        try {
+            return machine.opened().read(query);
+        } catch (SQLException e) {
+            throw new IllegalStateException("The query failed: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns an existing database with its WAL, for {@link Backups#create(Mount, Snapshot, Path)}. The file takes the place of the scripts up
+     * to the mount's version, so it must have what they create. It stays unchanged, and no program may be writing it. Two copies of it must
+     * fit into {@code java.io.tmpdir}.
+     */
+    public static Snapshot file(Path file) {
+        return new ExistingFile(Objects.requireNonNull(file, "file"));
+    }
+
+    /**
+     * Writes an ordinary SQLite file without zab's tables, as a linearizable query.
+     *
+     * @param file must not exist. It appears only when it is complete
+     * @return completes with {@code file}
+     */
+    public static CompletableFuture<Path> export(
+            Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, Path file, Duration deadline) {
+        Objects.requireNonNull(file, "file");
+        return mount.query(
+                (SqliteStateMachine<?, ?> machine) -> {
+                    OpenDatabase source = machine.opened();
+                    return cancelled -> source.export(file, cancelled);
+                },
+                deadline);
+    }
+
+    /** Like {@link #export(Mount, Path, Duration)}, for a state machine that {@link Backups#load} has filled. */
+    public static void export(SqliteStateMachine<?, ?> loaded, Path file) throws IOException {
+        loaded.opened().export(file, () -> false);
+    }
+}

@@ -1,0 +1,59 @@
+package io.zab.sqlite;
+
+import java.sql.Date;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.Calendar;
+import java.util.GregorianCalendar;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TimeZone;
+import org.jspecify.annotations.Nullable;
+
+/** Reads dates and times in UTC, as SQLite's functions write them. The driver would use each node's own time zone. */
+final class UtcTimes {
+    static final Set<Class<?>> TYPES =
+            Set.of(Date.class, Time.class, Timestamp.class, LocalDate.class, LocalTime.class, LocalDateTime.class);
+
+    private UtcTimes() {}
+
+    static @Nullable Object read(ResultSet rows, int column, Class<?> type) throws SQLException {
+        Object stored = rows.getObject(column);
+        if (stored == null) {
+            return null;
+        }
+        LocalDateTime time = stored instanceof String text ? parse(text) : null;
+        if (time == null) {
+            Calendar utc = new GregorianCalendar(TimeZone.getTimeZone("UTC"), Locale.ROOT);
+            time = LocalDateTime.ofInstant(rows.getTimestamp(column, utc).toInstant(), ZoneOffset.UTC);
+        }
+        Instant instant = time.toInstant(ZoneOffset.UTC);
+        return switch (type.getSimpleName()) {
+            case "Date" -> new Date(instant.toEpochMilli());
+            case "Time" -> new Time(instant.toEpochMilli());
+            case "Timestamp" -> Timestamp.from(instant);
+            case "LocalDate" -> time.toLocalDate();
+            case "LocalTime" -> time.toLocalTime();
+            default -> time;
+        };
+    }
+
+    private static @Nullable LocalDateTime parse(String text) {
+        try {
+            return LocalDateTime.parse(
+                    !text.contains(":")
+                            ? text + "T00:00"
+                            : !text.contains("-") ? "1970-01-01T" + text : text.replace(' ', 'T'));
+        } catch (DateTimeParseException e) {
+            return null; // The driver accepts more forms, or reports the error.
+        }
+    }
+}

@@ -1,0 +1,385 @@
+package io.zab.sqlite;
+
+import io.zab.Transaction;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteCommitListener;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * Runs commands as savepoints of one transaction, which only {@link #commit} ends. Confined to the apply thread.
+ *
+ * <p>Invariant: each command finds the connection as a restart would leave it, and ends in a state that can be committed. Its outcome thus
+ * does not depend on where a commit falls.
+ */
+final class Writer implements AutoCloseable {
+    private static final long REPEATABLE_BYTES_MAX = 64 << 20;
+    private static final int COMMAND_OVERHEAD_BYTES = 200;
+
+    private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
+
+    interface Work<T extends @Nullable Object> {
+        T run(Command command) throws SQLException;
+    }
+
+    private record Applied(Transaction transaction, int script, Work<?> work) {}
+
+    final Database db;
+    private final LogFunctions functions;
+    private final DeferredKeys deferredKeys;
+    private final List<Applied> uncommitted = new ArrayList<>();
+    private long uncommittedBytes;
+    private Schema schema;
+    private long checksum;
+    private boolean inTransaction;
+    private @Nullable Command running;
+    private volatile @Nullable Thread applyThread;
+
+    /** An error of this node, after which nothing may be stored. */
+    private @Nullable Throwable failure;
+
+    /** What the checks need to know of the schema. */
+    private record Schema(
+            StoredTimeCalls timeCalls, Set<String> shadowTables, boolean defersKeys, boolean hasExternalContent) {
+        static Schema of(Database db) throws SQLException {
+            String count = "SELECT count(*) FROM sqlite_schema WHERE sql LIKE ?";
+            return new Schema(
+                    new StoredTimeCalls(db),
+                    Set.copyOf(db.column("SELECT name FROM pragma_table_list WHERE type = 'shadow'")),
+                    db.number(count, "%DEFERRED%") > 0,
+                    db.number(count, "CREATE VIRTUAL%fts%content%=%") > 0);
+        }
+    }
+
+    Writer(Database db) throws SQLException {
+        this.db = db;
+        functions = new LogFunctions(db, local -> failure = local);
+        deferredKeys = new DeferredKeys(db);
+        db.execute("CREATE TEMP TABLE zab_local_reset (id INTEGER PRIMARY KEY); PRAGMA foreign_keys = ON");
+        schema = Schema.of(db);
+        checksum = db.number("SELECT checksum FROM zab_state");
+        db.connection.addUpdateListener((type, database, table, rowid) -> {
+            if (running != null && database.equals("main")) {
+                running.onRow(table, rowid);
+            }
+        });
+        db.connection.addCommitListener(new SQLiteCommitListener() {
+            @Override
+            public void onCommit() {}
+
+            @Override
+            public void onRollback() {
+                inTransaction = false;
+            }
+        });
+    }
+
+    long checksum() {
+        return checksum;
+    }
+
+    /** Only a simulation reads before the commit. Any other thread gets false, because it must not use this connection. */
+    boolean hasUncommittedCommandsOfThisThread() {
+        if (!Thread.currentThread().equals(applyThread)) {
+            return false;
+        }
+        if (running != null) {
+            throw new IllegalStateException("Sqlite.read was called in apply. Use the connection that apply receives");
+        }
+        return inTransaction;
+    }
+
+    /**
+     * Runs a command, for which {@code script} is 0, or a script.
+     *
+     * @throws SQLException only if all nodes reject it. It has changed nothing
+     */
+    <T extends @Nullable Object> T run(Transaction transaction, int script, Work<T> work) throws SQLException {
+        requireHealthy();
+        Command command = new Command();
+        try {
+            begin(transaction, script);
+        } catch (SQLException e) {
+            throw fail(e);
+        }
+        T result;
+        try {
+            result = command.run(work);
+        } catch (SQLException | RuntimeException | Error e) {
+            throw reject(command, e);
+        }
+        end(command);
+        // A script's own hash stands for its changes.
+        long changes = script == 0 ? command.changesHash() : 0;
+        checksum = changes == 0 ? checksum : 31 * checksum + changes;
+        uncommittedBytes +=
+                COMMAND_OVERHEAD_BYTES + (long) transaction.payload().limit();
+        if (uncommittedBytes <= REPEATABLE_BYTES_MAX) {
+            uncommitted.add(new Applied(transaction, script, work));
+        }
+        return result;
+    }
+
+    private void begin(Transaction transaction, int script) throws SQLException {
+        if (!inTransaction) {
+            applyThread = Thread.currentThread();
+            db.update("BEGIN IMMEDIATE");
+            inTransaction = true;
+        }
+        db.update("SAVEPOINT zab_command");
+        // These set last_insert_rowid() and changes() to 0, also for the driver's generated keys and update counts.
+        db.update("REPLACE INTO zab_local_reset VALUES (0)");
+        db.update("DELETE FROM zab_local_reset WHERE id = 1");
+        functions.begin(transaction, script);
+    }
+
+    private SQLException reject(Command command, Throwable thrown) {
+        command.onFailure(thrown);
+        requireHealthy();
+        SQLException cause = Failures.unwrap(thrown);
+        if (command.rejection != null && (cause == null || command.exhaustsRowids)) {
+            cause = command.rejection;
+        }
+        if (cause == null) {
+            failure = thrown;
+            throw (RuntimeException) thrown;
+        }
+        try {
+            if (inTransaction && command.createsVirtualTable) {
+                db.update("ROLLBACK");
+            }
+            if (inTransaction) {
+                db.update("ROLLBACK TO zab_command");
+                end(command);
+            } else {
+                resetConnection(command);
+                repeatUncommitted(cause);
+            }
+        } catch (SQLException e) {
+            throw fail(e);
+        }
+        return cause;
+    }
+
+    /**
+     * Applies the earlier commands again after a rollback of the whole transaction. SQLite does that for an exhausted AUTOINCREMENT. It is
+     * also the only way to discard the buffers of a new virtual table.
+     */
+    private void repeatUncommitted(SQLException cause) throws SQLException {
+        if (uncommittedBytes > REPEATABLE_BYTES_MAX) {
+            throw cause;
+        }
+        List<Applied> lost = List.copyOf(uncommitted);
+        uncommitted.clear();
+        uncommittedBytes = 0;
+        schema = Schema.of(db);
+        checksum = db.number("SELECT checksum FROM zab_state");
+        for (Applied each : lost) {
+            run(each.transaction, each.script, each.work);
+        }
+    }
+
+    private void end(Command command) {
+        try {
+            db.update("RELEASE zab_command");
+            resetConnection(command);
+        } catch (SQLException e) {
+            throw fail(e);
+        }
+    }
+
+    private void resetConnection(Command command) throws SQLException {
+        if (command.usesPragma) {
+            for (String pragma : SqlRules.COMMAND_PRAGMAS) {
+                db.execute("PRAGMA " + pragma + " = OFF");
+            }
+        }
+        if (command.changesSchema) {
+            // The query plans, and so the order of rows, must be those of a node that restarts now.
+            db.reloadSchema();
+            schema = Schema.of(db);
+        }
+    }
+
+    void commit(byte[] bookmark) throws SQLException {
+        requireHealthy();
+        if (!inTransaction && uncommittedBytes > 0) {
+            throw new SQLException("SQLite has rolled back the commands since the last commit");
+        }
+        db.update("UPDATE zab_state SET bookmark = ?, checksum = ?", bookmark, checksum);
+        if (inTransaction) {
+            db.update("COMMIT");
+        }
+        inTransaction = false;
+        uncommitted.clear();
+        uncommittedBytes = 0;
+    }
+
+    private void requireHealthy() {
+        if (failure != null) {
+            throw fail(failure);
+        }
+    }
+
+    private IllegalStateException fail(Throwable cause) {
+        failure = cause;
+        return new IllegalStateException(
+                "SQLite has failed on this node: " + cause + ". Check its disk and memory", cause);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        try (db) {
+            functions.close();
+        }
+    }
+
+    /** What one command has done so far. */
+    final class Command extends GuardedConnection {
+        private final Map<String, LongSummaryStatistics> changedRowids = new HashMap<>();
+        private long changedRows;
+        private boolean changesSchema;
+        private boolean createsVirtualTable;
+        private boolean usesPragma;
+        private boolean usesSequences;
+        private boolean exhaustsRowids;
+
+        /** Rejects the command even if the application continues. */
+        private @Nullable SQLException rejection;
+
+        Command() {
+            super(db.connection);
+        }
+
+        private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
+            T result;
+            running = this;
+            db.connection.getConnectionConfig().setGetGeneratedKeys(true);
+            try {
+                result = work.run(this);
+            } finally {
+                running = null;
+                db.connection.getConnectionConfig().setGetGeneratedKeys(false);
+            }
+            requireUsable();
+            if (changesSchema) {
+                schema = Schema.of(db);
+            }
+            if (!schema.shadowTables.isEmpty()) {
+                db.flushIndexes(); // An error belongs to this command, not to the next one or to the commit.
+            }
+            if (schema.defersKeys || changesSchema || usesPragma) {
+                deferredKeys.check();
+            }
+            if (functions.clockReads() > 0) {
+                schema.timeCalls.check(functions, changesSchema ? null : changedRowids);
+            }
+            return result;
+        }
+
+        @Override
+        void admit(SqlText statement) throws SQLException {
+            SqlRules.checkWrite(statement);
+            SqlRules.checkTargets(statement, schema.shadowTables);
+            createsVirtualTable |= CREATE_VIRTUAL.matcher(statement.keywords()).lookingAt();
+            if (createsVirtualTable && statement.verb().equals("ROLLBACK")) {
+                throw SqlRules.refusal(
+                        "ROLLBACK TO after CREATE VIRTUAL TABLE",
+                        "SQLite would keep the table's buffers. Use two commands");
+            }
+            switch (statement.verb()) {
+                case "CREATE", "DROP", "ALTER", "ANALYZE" -> changesSchema = true;
+                case "PRAGMA" -> usesPragma = true;
+                default -> changesSchema |= statement.names().contains("SQLITE_STAT");
+            }
+            usesSequences |= statement.names().contains("SQLITE_SEQUENCE");
+        }
+
+        void markSchemaChanged() {
+            changesSchema = true;
+        }
+
+        @Override
+        void requireUsable() throws SQLException {
+            requireHealthy();
+            if (rejection != null) {
+                throw rejection;
+            }
+        }
+
+        @Override
+        void onFailure(Throwable thrown) {
+            // A full-text index reports corruption if the application lets it differ from its external content.
+            boolean equalOnAllNodes = (exhaustsRowids && Failures.has(thrown, SQLiteErrorCode.SQLITE_FULL))
+                    || (inTransaction
+                            && (!Failures.isLocal(thrown)
+                                    || ((schema.hasExternalContent || createsVirtualTable)
+                                            && Failures.has(thrown, SQLiteErrorCode.SQLITE_CORRUPT_VTAB))));
+            if (!equalOnAllNodes && failure == null && (rejection == null || Failures.isLocal(thrown))) {
+                failure = thrown;
+            }
+        }
+
+        @Override
+        void onRollback() {
+            rejection = new SQLException("The command called rollback()");
+        }
+
+        @Override
+        void onExecuted(SqlText statement) {
+            try {
+                // The update hook misses tables without a rowid, and a DELETE of all rows.
+                switch (statement.verb()) {
+                    case "INSERT", "REPLACE", "UPDATE", "DELETE" ->
+                        changedRows += statement.keywords().contains("RETURNING")
+                                ? 0
+                                : db.connection.getDatabase().changes();
+                    default -> {}
+                }
+                if (usesSequences
+                        && db.rowidOf("sqlite_sequence") != null
+                        && db.number("SELECT max(CAST(seq AS INTEGER)) FROM sqlite_sequence") == Long.MAX_VALUE) {
+                    onRow("sqlite_sequence", Long.MAX_VALUE);
+                }
+            } catch (SQLException e) {
+                throw fail(e);
+            }
+        }
+
+        private void onRow(String table, long rowid) {
+            changedRowids
+                    .computeIfAbsent(table, name -> new LongSummaryStatistics())
+                    .accept(rowid);
+            if (rowid == Long.MAX_VALUE && !exhaustsRowids) {
+                exhaustsRowids = true;
+                rejection = largestRowid(table);
+            }
+        }
+
+        /** Hashes the range of changed rowids in each table, so that two releases may reach the same rows with other SQL. */
+        private long changesHash() {
+            long hash = 0;
+            for (Map.Entry<String, LongSummaryStatistics> table : changedRowids.entrySet()) {
+                if (!schema.shadowTables.contains(table.getKey())
+                        && !table.getKey().startsWith("sqlite_")) {
+                    hash += (table.getKey().hashCode() * 31L + table.getValue().getMin()) * 1_000_003
+                            + table.getValue().getMax();
+                }
+            }
+            return hash == 0 ? changedRows : hash;
+        }
+    }
+
+    static SQLException largestRowid(String table) {
+        return SqlRules.refusal(
+                "The rowid " + Long.MAX_VALUE + " in " + table,
+                "SQLite would choose later rowids at random. Use a smaller one, or WITHOUT ROWID");
+    }
+}
