@@ -46,6 +46,10 @@
       <artifactId>zab-zookeeper</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-sqlite</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -8,6 +8,7 @@ import io.zab.benchmarks.peers.PeersCommand;
 import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.rocksdb.RocksCommand;
+import io.zab.benchmarks.sqlite.SqliteCommand;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
             PeersCommand.class,
             JobsCommand.class,
             RocksCommand.class,
+            SqliteCommand.class,
             ZookeeperCommand.class,
             ClientsCommand.class,
             IdleCommand.class

@@ -1,0 +1,25 @@
+package io.zab.benchmarks.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class SqliteCommandTest {
+    @Test
+    @Tag("long")
+    void shortRunReportsWritesAndBothFullCopies() {
+        StringWriter out = new StringWriter();
+        int status = new CommandLine(new SqliteCommand())
+                .setOut(new PrintWriter(out, true))
+                .execute("--mib=2", "--turn-millis=100", "--dir=" + Path.of("target", "smoke-sqlite"));
+
+        System.out.println(out);
+        assertThat(status).isZero();
+        assertThat(out.toString()).contains("| 1 writer", "| 64 writers", "batched commits |", "| Empty node");
+    }
+}
