@@ -142,7 +142,9 @@ record ExistingFile(Path file) implements Snapshot {
         try (Database expected = Database.inMemory()) {
             for (int script = 1; script <= version; script++) {
                 try {
-                    expected.execute(migrations.script(script));
+                    for (SqlText statement : Script.parse(migrations.script(script))) {
+                        expected.execute(statement.sql());
+                    }
                 } catch (SQLException e) {
                     throw new IOException(
                             "Script " + script + " fails on a new database: " + e.getMessage() + advice, e);

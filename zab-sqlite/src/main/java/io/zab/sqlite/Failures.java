@@ -3,6 +3,8 @@ package io.zab.sqlite;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
@@ -13,6 +15,7 @@ import org.sqlite.core.Codes;
 final class Failures {
     private static final int CAUSES_MAX = 100;
     private static final int SQLITE_RANGE = 25;
+    private static final Pattern UNKNOWN_CODE = Pattern.compile("\\[UNKNOWN_ERROR][^:]*:(\\d+)");
 
     /** The writer holds the write lock, so BUSY and LOCKED only report a conflict among a command's own statements. */
     private static final Set<Integer> EQUAL_ON_ALL_NODES = Set.of(
@@ -31,8 +34,14 @@ final class Failures {
     static boolean isLocal(Throwable failure) {
         return causes(failure)
                 .anyMatch(cause -> cause instanceof SQLiteException sqlite
-                        ? !EQUAL_ON_ALL_NODES.contains(sqlite.getErrorCode())
+                        ? !EQUAL_ON_ALL_NODES.contains(primaryCode(sqlite))
                         : cause instanceof Error || "Out of memory".equals(cause.getMessage()));
+    }
+
+    /** The driver has no name for the newest extended codes, and shows them only in its message. */
+    private static int primaryCode(SQLiteException failure) {
+        Matcher unknown = UNKNOWN_CODE.matcher(String.valueOf(failure.getMessage()));
+        return unknown.lookingAt() ? Integer.parseInt(unknown.group(1)) & 0xFF : failure.getErrorCode();
     }
 
     static boolean has(Throwable failure, SQLiteErrorCode code) {

@@ -12,6 +12,7 @@ import org.sqlite.ProgressHandler;
 /** A pool of read-only connections. The node bounds it by {@link QueryView#OPEN_MAX}, and ends all queries before the close. Thread-safe. */
 final class Readers implements AutoCloseable {
     private static final int STEPS_PER_POLL = 1_000;
+    private static final long SCHEMA_POLL_MILLIS = 20;
 
     private final Path file;
     private final Deque<Database> idle = new ConcurrentLinkedDeque<>();
@@ -33,6 +34,17 @@ final class Readers implements AutoCloseable {
             try (db) {
                 throw t;
             }
+        }
+    }
+
+    /** A new node is ready a moment before its mount becomes active. A cancellation ends the wait with an exception. */
+    void awaitSchema(BooleanSupplier cancelled) throws SQLException, InterruptedException {
+        while (!run(
+                db -> db.createStatement()
+                        .executeQuery("SELECT 1 FROM zab_scripts")
+                        .next(),
+                cancelled)) {
+            Thread.sleep(SCHEMA_POLL_MILLIS);
         }
     }
 

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * this class removes them from the definitions for such statements, and checks all keys at the end.
  */
 final class Script {
-    private static final Set<String> IGNORED = Set.of("BEGIN", "COMMIT", "END");
+    /** The sqlite3 shell writes these into a schema or a dump. */
+    private static final Pattern IGNORED =
+            Pattern.compile("\\s*(BEGIN|COMMIT|END|CREATE\\s+TABLE\\s+SQLITE_(SEQUENCE|STAT\\d))\\b");
+
     private static final Set<String> CHANGES_ROWS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
     private static final Pattern DROP_TABLE = Pattern.compile("\\s*DROP\\s+TABLE\\b");
     private static final Pattern FOREIGN_KEY = Pattern.compile("""
@@ -39,7 +42,7 @@ final class Script {
     /** Returns the statements to run, or throws if one cannot be replicated. */
     static List<SqlText> parse(String script) throws SQLException {
         List<SqlText> statements = SqlText.of(script).statements();
-        statements.removeIf(statement -> IGNORED.contains(statement.verb()));
+        statements.removeIf(statement -> IGNORED.matcher(statement.names()).lookingAt());
         for (SqlText statement : statements) {
             if (!SqlRules.setsForeignKeys(statement)) {
                 SqlRules.checkWrite(statement);

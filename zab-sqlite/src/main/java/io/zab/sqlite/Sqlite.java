@@ -30,6 +30,7 @@ public final class Sqlite {
 
     /**
      * Runs a linearizable query beside later commands, with the node's default deadline. The deadline or a cancellation interrupts its SQL.
+     * On a new cluster, it waits for the first script.
      *
      * @return completes with the result or with what the query threw, or fails like {@link Mount#query(QueryView.Opener)}
      */
@@ -49,7 +50,13 @@ public final class Sqlite {
         return machine -> {
             // A later commit is as linearizable as this one, so the apply thread need not fix the view.
             Readers readers = machine.opened().readers();
-            return cancelled -> readers.run(query, cancelled);
+            boolean hasSchema = machine.hasSchema();
+            return cancelled -> {
+                if (!hasSchema) {
+                    readers.awaitSchema(cancelled);
+                }
+                return readers.run(query, cancelled);
+            };
         };
     }
 

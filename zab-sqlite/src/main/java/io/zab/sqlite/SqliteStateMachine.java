@@ -191,6 +191,10 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         };
     }
 
+    final boolean hasSchema() {
+        return !scriptHistory.isEmpty();
+    }
+
     final OpenDatabase opened() {
         OpenDatabase open = database;
         if (open == null) {

@@ -63,6 +63,7 @@ final class Writer implements AutoCloseable {
         functions = new LogFunctions(db, local -> failure = local);
         deferredKeys = new DeferredKeys(db);
         db.execute("CREATE TEMP TABLE zab_local_reset (id INTEGER PRIMARY KEY); PRAGMA foreign_keys = ON");
+        db.reloadSchema(); // It was parsed with the built-in functions.
         schema = Schema.of(db);
         checksum = db.number("SELECT checksum FROM zab_state");
         db.connection.addUpdateListener((type, database, table, rowid) -> {
@@ -176,6 +177,7 @@ final class Writer implements AutoCloseable {
         if (uncommittedBytes > REPEATABLE_BYTES_MAX) {
             throw cause;
         }
+        long expected = checksum;
         List<Applied> lost = List.copyOf(uncommitted);
         uncommitted.clear();
         uncommittedBytes = 0;
@@ -183,6 +185,9 @@ final class Writer implements AutoCloseable {
         checksum = db.number("SELECT checksum FROM zab_state");
         for (Applied each : lost) {
             run(each.transaction, each.script, each.work);
+        }
+        if (checksum != expected) {
+            throw new SQLException("apply changed other rows when it was repeated, so it is not deterministic");
         }
     }
 

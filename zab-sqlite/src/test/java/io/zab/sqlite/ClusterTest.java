@@ -9,6 +9,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.Mount;
 import io.zab.PeerId;
 import io.zab.QueryView;
+import io.zab.recipes.Coordination;
 import io.zab.sqlite.SqlMachine.Run;
 import io.zab.testkit.Simulation;
 import io.zab.testkit.cluster.TestCluster;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +102,23 @@ class ClusterTest {
 
             cluster.node(1).admin().repair(PeerId.of(3), PeerId.of(1), WAIT).get();
             assertThat(query(cluster.get(3), "SELECT v FROM t")).isEqualTo(query(cluster.get(1), "SELECT v FROM t"));
+        }
+    }
+
+    @Test
+    void queryWaitsForTheFirstScript() {
+        AtomicBoolean added = new AtomicBoolean();
+        try (var cluster = TestCluster.start(3, (id, builder) -> {
+            builder.mount(Coordination.create().mount());
+            return added.get() ? SqlMachine.addTo(builder, FIRST) : null;
+        })) {
+            added.set(true);
+            cluster.restart(1);
+            cluster.await(() -> cluster.node(1).status().ready());
+            var count = Sqlite.query(cluster.get(1), db -> execute(db, "SELECT count(*) FROM t"), WAIT);
+            cluster.restart(2);
+            cluster.restart(3);
+            assertThat(count.join()).isEqualTo("0");
         }
     }
 

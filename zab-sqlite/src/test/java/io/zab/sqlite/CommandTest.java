@@ -107,6 +107,9 @@ class CommandTest {
                 "CREATE TABLE u (a REFERENCES t); PRAGMA defer_foreign_keys = ON; INSERT INTO u VALUES (9)",
                 "CREATE VIRTUAL TABLE f USING fts5(v, content=t); INSERT INTO f (f, rowid, v) VALUES ('delete', 1, 'first')",
                 "SELECT json('[')",
+                "SELECT v FROM t ORDER BY v COLLATE missing",
+                "CREATE TABLE u (a INT) STRICT; INSERT INTO u VALUES ('text')",
+                "INSERT INTO t (id) VALUES ('text')",
                 "SELECT zeroblob(3e9)",
                 "SELECT load_extension('none')",
                 "SELECT FROM"
@@ -316,11 +319,13 @@ class CommandTest {
     }
 
     @Test
-    void walAndDatabaseShrinkAfterTheirPeak() throws IOException {
-        for (String sql : List.of(
-                "CREATE TABLE big AS SELECT zeroblob(34e6)",
-                "DELETE FROM big",
-                "INSERT INTO big VALUES (zeroblob(5e6))")) {
+    void walAndDatabaseShrinkAfterTheirPeak() throws Exception {
+        try (Database longReader = db.machine.opened().view()) {
+            db.run("CREATE TABLE big AS SELECT zeroblob(34e6)");
+            db.commit();
+            assertThat(longReader.number("SELECT count(*) FROM t")).isZero();
+        }
+        for (String sql : List.of("DELETE FROM big", "INSERT INTO big VALUES (1)")) {
             db.run(sql);
             db.commit();
         }

@@ -69,6 +69,12 @@ class ExistingFileTest {
             execute(old, "UPDATE t SET rowid = 9223372036854775807");
         }
         assertRefused(file, "The rowid", "");
+        try (Connection old = SqlMachine.plain(root.resolve("extension.db"))) {
+            execute(
+                    old,
+                    "PRAGMA writable_schema = ON; INSERT INTO sqlite_schema VALUES ('table', 'v', 'v', 0, 'CREATE VIRTUAL TABLE v USING vec0(a)')");
+        }
+        assertRefused(root.resolve("extension.db"), "no such module: vec0", "");
         byte[] bytes = Files.readAllBytes(file);
         assertRefused(Files.write(file, Arrays.copyOf(bytes, 9000)), "malformed", "");
         Arrays.fill(bytes, 8192, bytes.length, (byte) 1);

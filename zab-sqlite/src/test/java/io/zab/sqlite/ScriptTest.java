@@ -23,7 +23,8 @@ class ScriptTest {
             CREATE TABLE child (a REFERENCES parent ON DELETE CASCADE NOT NULL, b,
                 CONSTRAINT k FOREIGN KEY ([b]) REFERENCES "parent" (id) ON DELETE SET NULL DEFERRABLE INITIALLY DEFERRED);
             INSERT INTO parent VALUES (1, 'x'), (2, 'x');
-            INSERT INTO child VALUES (1, 2)""";
+            INSERT INTO child VALUES (1, 2);
+            CREATE TABLE sqlite_sequence(name,seq)""";
 
     @TempDir
     Path root;
@@ -78,7 +79,7 @@ class ScriptTest {
     void editedOrRemovedScriptRefusesToOpen() throws IOException {
         var db = new DrivenDatabase(root, FIRST);
         db.close();
-        assertThatThrownBy(() -> new SqlMachine(FIRST + ", (2, 2)").open(db.folder))
+        assertThatThrownBy(() -> new SqlMachine(FIRST + "; SELECT 1").open(db.folder))
                 .hasMessageContaining("Script 1 was edited");
         assertThatThrownBy(() -> new SqlMachine().open(db.folder)).hasMessageContaining("Script 1 is missing");
     }
