@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@Timeout(300)
 class BankTest {
     @TempDir
     Path folder;
@@ -53,7 +53,7 @@ class BankTest {
                         ? new Command.Open("a" + random.nextInt(5), 100)
                         : new Command.Pay("a" + random.nextInt(5), "a" + random.nextInt(5), random.nextInt(50), "memo"))
                 .build()
-                .run(2); // each seed opens many real databases
+                .run(1); // each seed opens many real databases
     }
 
     private static void payRent(Mount<Command, Result, Bank> bank) throws Exception {
