@@ -241,8 +241,10 @@ public final class ReplicaControl {
             if (now - beganNanos >= SILENCE_NANOS) {
                 awaited.retainAll(connected(status));
             }
-            // A node that hangs must not hide a difference between the others.
-            if (awaited.isEmpty() || (now - beganNanos >= 10 * SILENCE_NANOS && current.hasReported(self))) {
+            // A node that hangs must not hide a difference between the others. Their scans take about as long as this
+            // node's.
+            long waitNanos = Math.max(10 * SILENCE_NANOS, current.isFull() ? 3 * schedule.hashNanos() : 0);
+            if (awaited.isEmpty() || (now - beganNanos >= waitNanos && current.hasReported(self))) {
                 publish(status.members());
             }
         }

@@ -66,6 +66,10 @@ final class Schedule {
         hashNanos = atStart ? Math.max(hashNanos, nanos) : nanos;
     }
 
+    long hashNanos() {
+        return hashNanos;
+    }
+
     /** Returns whether a disputed node compares again. A missing voter may have reconnected without a restart. */
     boolean isRetryDue(long now) {
         return now - activeAt >= Math.max(10 * SECOND, PAUSE_FACTOR * hashNanos);

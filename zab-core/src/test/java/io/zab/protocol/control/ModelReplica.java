@@ -8,6 +8,7 @@ import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a {@link ModelNode}, which is either correct or corrupt. It drives {@link ReplicaControl}, and checks rule C4. */
@@ -23,6 +24,7 @@ final class ModelReplica implements ReplicaEffects {
     /** Whether the node is writing a snapshot. */
     boolean busy;
 
+    Executor scans = Runnable::run;
     int hashes;
     private boolean preparing;
     private boolean confirming;
@@ -75,7 +77,7 @@ final class ModelReplica implements ReplicaEffects {
         long state = directory.corrupt ? -position.value() : position.value();
         node.announce(new CheckRecord.Digest(
                 position, 0, "", 1, 0, state + digestOffset, compare.confirming() ? state : 0, Zxid.NONE));
-        node.announce(new CheckRecord.Reported(position, 1, standing));
+        scans.execute(() -> node.announce(new CheckRecord.Reported(position, 1, standing)));
     }
 
     @Override
