@@ -26,6 +26,7 @@ import java.io.IOException;
  * <p><b>Exceptions.</b> If a method throws, the node stops and calls {@link NodeListener#onFatalError}, because its
  * state could now differ from the others. Its data is left unchanged. A transaction that causes an exception causes it
  * on every node and again after every restart, so report an invalid request in the result instead of throwing.
+ * The {@code snapshot} of a database, a backup or a comparison fails only that copy.
  */
 public interface StateMachine extends ComparableState {
     /**

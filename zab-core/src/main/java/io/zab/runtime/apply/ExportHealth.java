@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Notices that a node cannot write a full copy of its database (rule D9). The node stays ready. Protocol thread. */
 public final class ExportHealth {
-    /** In follower timeouts. A view that is only slow costs at most a leadership transfer, and goes on. */
+    /** In follower timeouts. A view that is only slow goes on, and doubles the limit. */
     static final int STALL_TIMEOUTS = 30;
+
+    private static final int DOUBLINGS_MAX = 5;
 
     private final ViewJobs jobs;
     private final NodeStore files;
     private final LongSupplier databaseBytes;
     private final NodeScope scope;
-    private final StallClock clock;
+    private final Timeouts timeouts;
+    private StallClock clock;
+    private int doublings;
     private boolean lackedSpace;
 
     public ExportHealth(
@@ -28,16 +32,26 @@ public final class ExportHealth {
         this.files = files;
         this.databaseBytes = databaseBytes;
         this.scope = scope;
-        this.clock = new StallClock(
-                Nanos.of(timeouts.followerTimeout().multipliedBy(STALL_TIMEOUTS)),
+        this.timeouts = timeouts;
+        this.clock = newClock();
+    }
+
+    private StallClock newClock() {
+        return new StallClock(
+                Nanos.of(timeouts.followerTimeout().multipliedBy((long) STALL_TIMEOUTS << doublings)),
                 timeouts.heartbeat().toNanos());
     }
 
     /** Publishes any problem. Returns why an export fails or hangs, or null. */
     public @Nullable String check(long now) {
         List<Thread> threads = jobs.threads();
+        boolean wasStalled = clock.isStalled();
         if (clock.advance(!threads.isEmpty(), jobs.steps.get(), now)) {
             scope.log().warnRateLimited("view stall", describeStall() + ". " + BlockedCalls.describe(threads.get(0)));
+        } else if (wasStalled && !clock.isStalled()) {
+            // The view was only slow. With a fixed limit, each leader would give way again before its copy is ready.
+            doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+            clock = newClock();
         }
         String problem =
                 clock.isStalled() ? describeStall() : files.store().exports().failure();

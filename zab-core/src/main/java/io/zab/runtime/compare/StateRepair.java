@@ -193,12 +193,13 @@ public final class StateRepair {
             Function<OpenViews.Group, @Nullable Snapshot> state,
             ViewOutput.Check cancel)
             throws IOException, ExecutionException, InterruptedException {
-        AtomicReference<Snapshot> view = new AtomicReference<>();
-        FutureTask<String> task = new FutureTask<>(() -> RepairFiles.keep(
-                context.disk(), header, format, Objects.requireNonNull(view.get()), cancel, this::requireSpace));
+        AtomicReference<FutureTask<String>> task = new AtomicReference<>();
         Function<ViewJobs.Job, List<Runnable>> capture = job -> {
-            view.set(state.apply(job.views));
-            return List.of(task);
+            Snapshot view = Objects.requireNonNull(state.apply(job.views));
+            FutureTask<String> write = new FutureTask<>(
+                    () -> RepairFiles.keep(context.disk(), header, format, view, cancel.and(job), this::requireSpace));
+            task.set(write);
+            return List.of(write);
         };
         CountDownLatch ended = new CountDownLatch(1);
         try {
@@ -213,7 +214,7 @@ public final class StateRepair {
         } catch (IOException e) {
             throw new IOException("the writeTo of its own state has not returned, and " + e.getMessage(), e);
         }
-        return task.get();
+        return Objects.requireNonNull(task.get()).get();
     }
 
     /** Returns to the node's own state. A failure stops the node, because its state is then unknown. */

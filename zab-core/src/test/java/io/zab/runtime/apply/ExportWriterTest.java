@@ -169,6 +169,26 @@ class ExportWriterTest {
     }
 
     @Test
+    void stallThatEndsDoublesTheLimit() throws Exception {
+        Semaphore waiting = new Semaphore(0);
+        Semaphore goOn = new Semaphore(0);
+        beforeEachMib = () -> {
+            waiting.release();
+            goOn.acquireUninterruptibly();
+        };
+        startExport();
+
+        for (int factor : new int[] {1, 2, 4, 8, 16, 32, 32}) {
+            waiting.acquire();
+            assertThat(passMinutes(factor * LIMIT_MINUTES)).isNull();
+            assertThat(passMinutes(2)).contains("no progress");
+            goOn.release();
+        }
+        goOn.release(STATE_MIB);
+        awaitExport();
+    }
+
+    @Test
     void databaseLargerThanTheFreeSpaceOnlyWarns() {
         databaseBytes = Long.MAX_VALUE;
 

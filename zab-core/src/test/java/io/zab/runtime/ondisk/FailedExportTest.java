@@ -3,7 +3,9 @@ package io.zab.runtime.ondisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.ClusterAdmin;
 import io.zab.NodeHealth;
+import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Snapshot;
 import io.zab.Timeouts;
@@ -11,10 +13,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A database that cannot be copied costs neither the quorum nor a healthy node's catch-up (rule D9). */
 @Tag("integration")
@@ -32,6 +41,7 @@ class FailedExportTest {
 
     private TallyCluster cluster;
     private final Set<Integer> throwing = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, Snapshot> nextViews = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     @BeforeEach
@@ -48,7 +58,7 @@ class FailedExportTest {
                 if (throwing.contains(id)) {
                     throw new IllegalStateException("no such column");
                 }
-                return super.snapshot();
+                return nextViews.containsKey(id) ? nextViews.remove(id) : super.snapshot();
             }
         };
         cluster.start(id, tally, builder -> builder.timeouts(Timeouts.fast()));
@@ -99,6 +109,43 @@ class FailedExportTest {
         awaitHealth(leader, true, "has made no progress");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void prospectiveLeaderGivesWayIfItsQuorumNeedsACopy(boolean hangs) {
+        cluster.close();
+        cluster = new TallyCluster(root.resolve("five"), 5);
+        List.of(1, 2, 3, 4, 5).forEach(this::start);
+        cluster.nodes.keySet().forEach(cluster::awaitReady);
+        cluster.await(
+                "all five vote",
+                () -> cluster.nodes.values().stream()
+                        .allMatch(node -> node.health().safeToRestart().ok()));
+        cluster.stop(1);
+        // A restart would find the purged records, unless their segments are deleted.
+        IntStream.range(0, 20).forEach(round -> cluster.write(100));
+        cluster.purgeLog();
+        List.of(2, 3, 4, 5).forEach(cluster::stop);
+        AtomicInteger first = new AtomicInteger();
+        for (int id : List.of(4, 5)) {
+            start(id);
+            cluster.tallies.get(id).onWrite = () -> {
+                first.compareAndSet(0, id);
+                if (first.get() == id && hangs) {
+                    released.join();
+                } else if (first.get() == id && !released.isDone()) {
+                    throw new IOException("a bad page");
+                }
+            };
+        }
+
+        start(1);
+
+        cluster.await("node 1 has a copy", () -> cluster.tallies.get(1).restores.get() > 0);
+        released.complete(null); // The comparison at its start would wait for the hung voter.
+        cluster.assertComplete(1);
+    }
+
     @Test
     void leadershipDoesNotCircleIfNoVoterCanExport() throws IOException {
         throwing.addAll(List.of(1, 2, 3));
@@ -124,6 +171,29 @@ class FailedExportTest {
         return cluster.nodes.get(id).status().roleChanges().stream()
                 .filter(change -> change.reason() == reason && change.at().isAfter(since))
                 .count();
+    }
+
+    @Test
+    @Tag("long")
+    void longBackupOfARepairIsNoStall() {
+        int target = cluster.follower();
+        PeerId source = PeerId.of(cluster.leader());
+        ClusterAdmin admin = cluster.nodes.get(target).admin();
+        Set<String> problems = ConcurrentHashMap.newKeySet();
+        nextViews.put(target, out -> {
+            Instant end = Instant.now().plus(Timeouts.fast().followerTimeout().multipliedBy(40));
+            while (Instant.now().isBefore(end)) {
+                out.write(new byte[64 << 10]);
+                Optional.ofNullable(admin.fullCopyProblem()).ifPresent(problems::add);
+                LockSupport.parkNanos(100_000_000);
+            }
+        });
+
+        admin.forceRepair(PeerId.of(target), source, TallyCluster.WAIT.multipliedBy(3))
+                .join();
+
+        assertThat(nextViews).isEmpty();
+        assertThat(problems).isEmpty();
     }
 
     @Test
