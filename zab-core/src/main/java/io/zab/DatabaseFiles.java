@@ -69,7 +69,10 @@ public final class DatabaseFiles implements Snapshot {
         }
     }
 
-    /** Returns the files of a database that no process has open, for {@link Backups#create}. They stay unchanged. */
+    /**
+     * Returns the files of a database that no process has open, for {@link Backups#create}. They stay unchanged. The copy omits a
+     * volume's {@code lost+found}, and fails if a file changes or is locked exclusively.
+     */
     public static DatabaseFiles ofClosed(Path folder) {
         return new DatabaseFiles(Objects.requireNonNull(folder, "folder"), null);
     }
@@ -106,9 +109,7 @@ public final class DatabaseFiles implements Snapshot {
     public void writeTo(DataOutputStream out) throws IOException {
         if (copy == null) {
             FileArchive.writeHead(out);
-            if (FileArchive.pack(source, out) == 0) {
-                throw new IOException(source + " is empty. Pass the folder that holds the database");
-            }
+            FileArchive.pack(source, true, out);
             return;
         }
         Closeable target = () -> FolderTree.delete(source);
@@ -120,7 +121,7 @@ public final class DatabaseFiles implements Snapshot {
             } finally {
                 copy.finish(wanted);
             }
-            FileArchive.pack(source, out);
+            FileArchive.pack(source, false, out);
         } catch (IOException e) {
             throw e;
         } catch (Exception e) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -59,13 +60,20 @@ public final class FileArchive {
         }
     }
 
-    /** Writes everything in a folder, and returns the number of entries. */
-    public static int pack(Path folder, DataOutputStream out) throws IOException {
+    /**
+     * Writes everything in a folder.
+     *
+     * @param adopted whether this is the folder of a database that moves in, and not a copier's target
+     */
+    public static void pack(Path folder, boolean adopted, DataOutputStream out) throws IOException {
         if (!Files.isDirectory(folder)) {
             throw new IOException(folder + " is not a folder. Put the database's files into a folder of their own");
         }
         SortedMap<String, Entry> entries = new TreeMap<>();
-        list(folder, "", entries);
+        list(folder, "", adopted, entries);
+        if (adopted) {
+            requireClosedDatabase(folder, entries);
+        }
         byte[] buffer = new byte[BUFFER_BYTES];
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             out.writeByte(entry.getValue().kind);
@@ -77,25 +85,52 @@ public final class FileArchive {
 
         // The files must also match each other, so all are checked after the last.
         SortedMap<String, Entry> after = new TreeMap<>();
-        list(folder, "", after);
+        list(folder, "", adopted, after);
         for (String name : (after.size() > entries.size() ? after : entries).keySet()) {
             if (!Objects.equals(entries.get(name), after.get(name))) {
                 throw changed(folder.resolve(name));
             }
         }
         out.writeByte(END);
-        return entries.size();
     }
 
-    private static void list(Path folder, String prefix, Map<String, Entry> entries) throws IOException {
+    private static void requireClosedDatabase(Path folder, Map<String, Entry> entries) throws IOException {
+        for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+            Path path = resolve(folder, entry.getKey());
+            if (entry.getValue().kind == FILE && isLocked(path)) {
+                throw new IOException(
+                        path + " is locked, so the database is still open. Stop the service that uses it");
+            }
+        }
+        if (entries.values().stream().allMatch(entry -> entry.bytes == 0)) {
+            throw new IOException(folder + " is empty. Pass the folder that holds the database");
+        }
+    }
+
+    /** An idle service changes no file, but may hold writes in memory. A shared lock needs no write access. */
+    private static boolean isLocked(Path path) {
+        try (FileChannel file = FileChannel.open(path)) {
+            return file.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (OverlappingFileLockException inThisProcess) {
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false; // Some file systems have no locks. An unreadable file fails when it is copied.
+        }
+    }
+
+    private static void list(Path folder, String prefix, boolean mayBeVolume, Map<String, Entry> entries)
+            throws IOException {
         for (Path path : FolderTree.children(folder)) {
             String name = String.valueOf(path.getFileName());
+            if (mayBeVolume && name.equals("lost+found")) {
+                continue; // It belongs to the file system, and only root can read it.
+            }
             var attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             if (!resolve(folder, name).equals(path)) {
                 throw invalid(name);
             } else if (attributes.isDirectory()) {
                 entries.put(prefix + name, new Entry(FOLDER, 0, FileTime.fromMillis(0)));
-                list(path, prefix + name + "/", entries);
+                list(path, prefix + name + "/", false, entries);
             } else if (attributes.isRegularFile()) {
                 entries.put(prefix + name, new Entry(FILE, attributes.size(), attributes.lastModifiedTime()));
             } else {

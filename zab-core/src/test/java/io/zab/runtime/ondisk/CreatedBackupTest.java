@@ -14,8 +14,10 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.runtime.ondisk.TallyCluster.Add;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,33 @@ class CreatedBackupTest {
 
         assertThat(TallyCluster.list(root)).containsExactly(empty, old);
         assertThat(TallyCluster.list(old)).hasSize(1);
+    }
+
+    @Test
+    void sourceIsRefusedWhileItIsLocked() throws IOException {
+        try (var lock = FileChannel.open(Files.createFile(old.resolve("LOCK")), StandardOpenOption.WRITE)) {
+            lock.lock();
+            assertFails(DatabaseFiles.ofClosed(old), file, "LOCK is locked");
+        }
+        assertThat(Backups.create(DatabaseFiles.ofClosed(old), file)).isEqualTo(Backups.verify(file));
+    }
+
+    @Test
+    void sourceWithOnlyFoldersAndALockFileIsRefused() throws IOException {
+        Files.createFile(Files.createDirectories(root.resolve("unused/index")).resolve("write.lock"));
+        assertFails(DatabaseFiles.ofClosed(root.resolve("unused")), file, "is empty");
+    }
+
+    @Test
+    void sourceAtTheRootOfAVolumeIsCopiedWithoutLostAndFound() throws IOException {
+        FileTally.create(old.resolve("lost+found"), 1);
+        Backups.create(mountOf(new FileTally()), DatabaseFiles.ofClosed(old), file);
+
+        Tally loaded = new FileTally();
+        Backups.load(file, mountOf(loaded));
+        assertThat(loaded.folder.resolve("lost+found")).doesNotExist();
+        loaded.close();
+        assertThat(loaded.committedTotal()).isEqualTo(1000);
     }
 
     private static void assertFails(Snapshot state, Path target, String message) {
