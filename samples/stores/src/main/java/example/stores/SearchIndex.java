@@ -77,6 +77,7 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
                 .setMaxFullFlushMergeWaitMillis(0);
         Directory directory = FSDirectory.open(folder);
         try {
+            checkFieldTypes(directory);
             writer = new IndexWriter(directory, config);
             searchers = new SearcherManager(writer, null);
         } catch (IOException | RuntimeException e) {
@@ -87,6 +88,13 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
         writer.getLiveCommitData().forEach(entry -> data.put(entry.getKey(), entry.getValue()));
         checksum = Long.parseLong(data.getOrDefault("zab.checksum", "0"));
         return data.containsKey("zab.bookmark") ? HexFormat.of().parseHex(data.get("zab.bookmark")) : null;
+    }
+
+    /** Throws if an existing index has other field types than {@link #document}. Its first write would stop every node. */
+    private static void checkFieldTypes(Directory directory) throws IOException {
+        try (var trial = new IndexWriter(directory, new IndexWriterConfig().setCommitOnClose(false))) {
+            trial.addDocument(document(new Put("", "")));
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package example.stores;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import example.stores.SearchIndex.Put;
 import io.zab.Backups;
@@ -12,6 +13,11 @@ import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.lucene.document.Field;
+import org.apache.lucene.document.KeywordField;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.store.FSDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,5 +59,15 @@ class SearchIndexTest {
             assertEquals(List.of(), index.query(state -> state.search("1")).get());
         }
         cluster.assertReplicasAgree();
+    }
+
+    @Test
+    void indexWithOtherFieldTypesIsRefusedBeforeItsFirstWrite(@TempDir Path folder) throws Exception {
+        try (var directory = FSDirectory.open(folder);
+                var writer = new IndexWriter(directory, new IndexWriterConfig())) {
+            writer.addDocument(List.of(new KeywordField("id", "a", Field.Store.YES)));
+        }
+
+        assertThrows(IllegalArgumentException.class, () -> new SearchIndex().open(folder));
     }
 }
