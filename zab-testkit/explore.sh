@@ -46,6 +46,7 @@ simulator recipes-upgrade 3 zab-recipes "$recipes" "$parallel --upgrade --member
 simulator recipes-clients 3 zab-recipes "$recipes" "$parallel --clients"
 simulator recipes-clients-upgrade 3 zab-recipes "$recipes" "$parallel --clients --upgrade"
 simulator recipes-saturated 3 zab-recipes "$recipes" "$parallel --saturated"
+simulator recipes-backlogs 3 zab-recipes "$recipes" "$parallel --backlogs"
 simulator recipes-load 3 zab-recipes "$recipes" "$parallel --load"
 simulator zookeeper 6 zab-zookeeper "$silent io.zab.zookeeper.sim.ZkCampaign" "$parallel"
 simulator threaded 4 zab-server io.zab.server.threads.ThreadedCampaign "$timed"

@@ -161,6 +161,18 @@ public interface MountHost {
     }
 
     /**
+     * Like {@link #readBarrier} on {@link Lane#CONTROL}, but overtakes a backlog of commands and reads. It waits for every {@linkplain
+     * MountListener#leaseThreats threat} that was committed before the call, so the rest of the state may be stale. If it is called
+     * several times per lease, it also waits for what the leader had applied one lease ago.
+     *
+     * @param lease the duration of the lease that the caller renews, which is also the deadline
+     * @return completes with a zxid that this node has applied
+     */
+    default CompletableFuture<Zxid> leaseBarrier(Duration lease) {
+        return readBarrier(lease, Lane.CONTROL);
+    }
+
+    /**
      * Stops the node because the library cannot go on, for example because one of its threads has died. The node is then
      * neither live nor ready, and calls {@link NodeListener#onFatalError}. It neither waits nor throws, and has no effect
      * on a stopped node. The default does nothing.

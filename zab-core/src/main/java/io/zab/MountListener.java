@@ -1,6 +1,8 @@
 package io.zab;
 
+import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Receives the lifecycle and cluster events of the node that hosts a {@link Mount}. It is meant for libraries built on
@@ -29,7 +31,7 @@ public interface MountListener extends NodeListener {
 
     /**
      * Returns whether the mount's state has a session, of any node or client, that ends unless it is renewed in time. The
-     * node then replicates a large batch in parts, because a renewal waits until all committed commands are applied. The
+     * node then replicates a large batch in parts, because the session's commands and reads wait behind it. The
      * protocol thread calls it for each proposal, and it must neither block nor throw.
      *
      * <p>The default is true, which keeps sessions safe. Return false while the mount has none, because a command that
@@ -37,6 +39,17 @@ public interface MountListener extends NodeListener {
      */
     default boolean hasSessions() {
         return true;
+    }
+
+    /**
+     * Returns a test for the commands of this mount that may take a lease from this node, or start a timer that does. {@link
+     * MountHost#leaseBarrier} waits for those. Without a test, which is the default, it is a plain read barrier.
+     *
+     * <p>The node asks once, before {@link #onStart}. The protocol thread then tests the proposer and the bytes of each command
+     * before it is committed, so the test must neither block nor read the state. If it throws, the command counts as a threat.
+     */
+    default Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
+        return Optional.empty();
     }
 
     /** Called once by {@link ZabNodeBuilder#start()}, before any command is applied and before any other event. */

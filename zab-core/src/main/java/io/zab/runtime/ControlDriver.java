@@ -55,6 +55,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     private final UnnamedMachine unnamed;
     private final ListFile listFile;
     private final LayoutGuard layouts;
+    private final LeaseDriver leases;
     private final int payloadBytesMax;
     private final NodeScope scope;
     private final Permits permits;
@@ -83,6 +84,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
                 .filter(ControlSettings.Mounted::needsRequest)
                 .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
         this.layouts = new LayoutGuard(config.self(), config.mounts(), scope.log());
+        this.leases = new LeaseDriver(config, recovered);
         this.listFile = new ListFile(config.disk(), scope.log());
         this.control = new Control(
                 settings,
@@ -160,6 +162,10 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
         return unnamed;
     }
 
+    LeaseDriver leases() {
+        return leases;
+    }
+
     LayoutGuard layouts() {
         return layouts;
     }
@@ -177,6 +183,9 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     void note(PeerId from, long link, Note note) {
+        if (note instanceof Note.LeaderApplied report) {
+            leases.barriers.onLeaderApplied(report.position());
+        }
         layouts.onNote(from, link, note);
         control.note(from, link, note);
     }

@@ -181,6 +181,13 @@ final class Node implements ZabNode, DriverControl {
         return readBarrier(deadline, Lane.DEFAULT);
     }
 
+    CompletableFuture<Zxid> leaseBarrier(Duration lease) {
+        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, lease, Nanos.until(lease), stages);
+        barrier.useLane(Lane.CONTROL);
+        barrier.markRenewal();
+        return admission.admit(barrier, RequestExceptions.NOT_READ);
+    }
+
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
         PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, Nanos.until(deadline), stages);
         barrier.useLane(lane);

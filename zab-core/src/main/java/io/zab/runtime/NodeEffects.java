@@ -23,6 +23,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.protocol.ReadRequest;
 import io.zab.protocol.TransferRequest;
 import io.zab.protocol.WriteRequest;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.admission.LoadShedder;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.ApplyWork;
@@ -65,6 +66,7 @@ final class NodeEffects implements Effects {
     private final RequestExceptions exceptions;
     private final LoadShedder shedder;
     private final VoterChanges changes;
+    private final LeaseDriver leases;
 
     private List<LogWork> forLog = new ArrayList<>();
     private List<ApplyWork> forApply = new ArrayList<>();
@@ -83,7 +85,9 @@ final class NodeEffects implements Effects {
             Requests requests,
             LoadShedder shedder,
             VoterChanges changes,
+            LeaseDriver leases,
             NodeScope scope) {
+        this.leases = leases;
         this.scope = scope;
         this.endpoint = endpoint;
         this.commitDelay = new CommitDelay(endpoint::send);
@@ -99,6 +103,10 @@ final class NodeEffects implements Effects {
 
     CommitDelay commitDelay() {
         return commitDelay;
+    }
+
+    void releaseRenewals(Peer peer, long now) {
+        leases.afterRound(peer, applyThread, now);
     }
 
     /** Queues the work collected in this round. */
@@ -148,6 +156,12 @@ final class NodeEffects implements Effects {
             reportRejection(to, Message.Rejection.ROLLED_BACK, forgotten.why());
         }
         commitDelay.send(to, link, message);
+        if (message instanceof Message.ReadIndexReply reply) {
+            Zxid applied = applyThread.progress().position();
+            if (leases.barriers.takeReport(to, reply, applied, System.nanoTime())) {
+                endpoint.sendNote(to, link, new Note.LeaderApplied(applied).encode());
+            }
+        }
     }
 
     /** Records a rejection. Most are a normal part of elections; only those that need an operator are warnings. */
@@ -177,6 +191,7 @@ final class NodeEffects implements Effects {
 
     @Override
     public void store(long number, StoreOp op) {
+        leases.onStore(op);
         forLog.add(new LogWork.Perform(number, op));
     }
 
@@ -273,7 +288,12 @@ final class NodeEffects implements Effects {
 
     @Override
     public void barrierReached(ReadRequest barrier, Zxid point) {
-        forApply.add(new ApplyWork.Read((PendingRead<?>) barrier, point));
+        PendingRead<?> read = (PendingRead<?>) barrier;
+        if (read.isRenewal()) {
+            leases.barriers.add(read, point);
+        } else {
+            forApply.add(new ApplyWork.Read(read, point));
+        }
     }
 
     @Override

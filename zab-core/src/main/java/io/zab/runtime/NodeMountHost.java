@@ -162,6 +162,11 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public CompletableFuture<Zxid> leaseBarrier(Duration lease) {
+        return driver.leases().inspects(id) ? node.leaseBarrier(lease) : readBarrier(lease, Lane.CONTROL);
+    }
+
+    @Override
     public void flush() {
         node.flush();
     }

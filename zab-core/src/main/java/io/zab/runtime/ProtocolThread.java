@@ -106,6 +106,7 @@ final class ProtocolThread implements Runnable {
         status.measureApplyStall(now);
         peer.endOfInput();
         effects.flush();
+        effects.releaseRenewals(peer, now);
         if (peer.hasLeft()) {
             stop.close();
         }

@@ -1,6 +1,7 @@
 package io.zab.protocol.control;
 
 import io.zab.VoterChange;
+import io.zab.Zxid;
 import io.zab.protocol.ChangeOutcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,9 @@ public sealed interface Note {
 
     /** States the layout of a mount's commands, on each new link. The driver handles it. */
     record Layout(int mount, ByteBuffer compressed) implements Note {}
+
+    /** States how far a leader has applied the log, if that is before a read index that it sends. The driver handles it. */
+    record LeaderApplied(Zxid position) implements Note {}
 
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {

@@ -2,6 +2,7 @@ package io.zab.protocol.control;
 
 import io.zab.PeerId;
 import io.zab.VoterChange;
+import io.zab.Zxid;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
@@ -32,6 +33,7 @@ final class NoteCodec {
     private static final int LIST_EDIT = 32;
     private static final int STANDING = 33;
     private static final int LAYOUT = 40;
+    private static final int LEADER_APPLIED = 41;
 
     /** The kind of a transfer's first step. The other steps follow. */
     private static final int TRANSFER = 48;
@@ -68,6 +70,8 @@ final class NoteCodec {
                 out.writeInt(request.bytes());
             } else if (note instanceof Note.PendingSteps pending) {
                 writeSteps(out, pending.steps());
+            } else if (note instanceof Note.LeaderApplied report) {
+                writeHead(out, LEADER_APPLIED, report.position().value());
             } else if (note instanceof Note.Finish) {
                 out.writeByte(FINISH);
             } else if (note instanceof Note.ListEdit edit) {
@@ -126,6 +130,7 @@ final class NoteCodec {
             case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
             case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
             case PENDING_STEPS -> readSteps(in);
+            case LEADER_APPLIED -> readApplied(in.readLong());
             case FINISH -> new Note.Finish();
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
@@ -135,6 +140,14 @@ final class NoteCodec {
                         STEPS.get(kind - TRANSFER), in.readLong(), in.readInt(), ByteBuffer.wrap(in.readAllBytes()));
             default -> null;
         };
+    }
+
+    private static Note readApplied(long position) throws IOException {
+        try {
+            return new Note.LeaderApplied(new Zxid(position));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private static @Nullable Note readStanding(int code) {

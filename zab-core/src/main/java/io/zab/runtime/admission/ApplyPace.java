@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Limits a node's proposals for one state machine to what it applies in a quarter of the follower timeout. Every
- * node's lease renewals wait until the committed proposals are applied, so one accepted batch could end all sessions.
+ * Limits a node's proposals for one state machine to what it applies in a quarter of the follower timeout. Acquisitions,
+ * refutations and the renewals of clients wait until the committed proposals are applied.
  *
  * <p>The cost of a batch's commands is unknown until some are applied. So a batch starts with a small window, which grows
  * as they complete, and shrinks again to what is in use. A slow network or disk does not lower the limit, but

@@ -36,7 +36,7 @@
  *       <td>A delay, or {@code DeadlinePassedException}
  *   <tr><td>While the cluster may have a session, the node passes on a quarter of a follower timeout of work per state machine.
  *       The urgent lane overtakes.<td>{@code DelayedProposals}, {@code ApplyPace}, {@code ApplyCosts}
- *       <td>Every node's renewals, which wait until the committed proposals are applied
+ *       <td>Acquisitions, refutations and clients' renewals, which wait until the committed proposals are applied
  *       <td>A delay, or {@code DeadlinePassedException}
  * </table>
  */

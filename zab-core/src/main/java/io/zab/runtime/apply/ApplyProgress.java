@@ -1,5 +1,6 @@
 package io.zab.runtime.apply;
 
+import io.zab.Zxid;
 import io.zab.runtime.admission.ApplyCosts;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ public final class ApplyProgress {
     private final AtomicLong queuedRecords = new AtomicLong();
     private final AtomicLong finishedRecords = new AtomicLong();
     private final AtomicLong meanNanos = new AtomicLong();
+    private final AtomicLong position = new AtomicLong();
     private final ApplyCosts costs = new ApplyCosts();
     private volatile @Nullable Thread busy;
 
@@ -48,6 +50,10 @@ public final class ApplyProgress {
         meanNanos.lazySet(mean == 0 ? nanos : mean + (nanos - mean) / SMOOTHING);
     }
 
+    void onPosition(Zxid applied) {
+        position.lazySet(applied.value());
+    }
+
     /** Also counts the records of the batch that were not transactions. */
     void onBatch(int records) {
         recordsOfEarlierBatches += records;
@@ -70,6 +76,11 @@ public final class ApplyProgress {
     /** Returns the committed records of all nodes that wait for the apply thread. */
     public long backlog() {
         return Math.max(0, queuedRecords.get() - finishedRecords.get());
+    }
+
+    /** Returns the last applied or restored record, which may be inside a batch. */
+    public Zxid position() {
+        return new Zxid(position.get());
     }
 
     public ApplyCosts costs() {

@@ -14,6 +14,7 @@ import io.zab.protocol.control.CheckRecord;
 import io.zab.protocol.ondisk.ApplyControl;
 import io.zab.runtime.mount.MountedDatabase;
 import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.Mailbox;
@@ -155,6 +156,12 @@ public final class ApplyThread implements Runnable {
         return position;
     }
 
+    /** Completes a renewal between any two transactions or reads, once {@code point} is applied. Protocol thread. */
+    public void renew(PendingRead<?> renewal, Zxid point) {
+        reads.offerRenewal(new ApplyWork.Read(renewal, point));
+        wake();
+    }
+
     /** Makes the thread check whether a snapshot or an export is due. Any thread. */
     public void wake() {
         work.put(List.of());
@@ -178,6 +185,7 @@ public final class ApplyThread implements Runnable {
                         execute(next);
                     }
                 }
+                runRenewals();
                 report();
                 database.commit();
                 progress.onBusy();
@@ -218,6 +226,7 @@ public final class ApplyThread implements Runnable {
 
     private void execute(ApplyWork next) {
         progress.onBusy();
+        runRenewals();
         if (next instanceof ApplyWork.Apply apply) {
             apply(apply.batch());
         } else if (next instanceof ApplyWork.Restore restore) {
@@ -233,7 +242,16 @@ public final class ApplyThread implements Runnable {
 
     private void runReads() {
         if (!closed && control.mayRead()) {
-            reads.runThrough(applier.applied());
+            reads.runThrough(applier.applied(), () -> {
+                progress.onBusy(); // Many short reads are no stall.
+                runRenewals();
+            });
+        }
+    }
+
+    private void runRenewals() {
+        if (reads.hasRenewals() && !closed && control.mayRead()) {
+            reads.runRenewals(progress.position());
         }
     }
 
@@ -247,6 +265,7 @@ public final class ApplyThread implements Runnable {
         wakeups.release();
         database.afterBatch(applier.place());
         progress.onBatch(batch.count());
+        progress.onPosition(batch.last());
         board.publishApplied(applier.applied());
         unreported = true;
         runReads();
@@ -279,6 +298,7 @@ public final class ApplyThread implements Runnable {
         views.onRestored(header, restored);
         announcements.onRestore(header);
         checks.onRestore();
+        progress.onPosition(header.zxid());
         board.publishApplied(header.zxid());
         PeerEntry own = applier.own();
         completions.releaseApplied(own);
@@ -310,6 +330,7 @@ public final class ApplyThread implements Runnable {
             if (closed) {
                 throw new Stopped();
             }
+            runRenewals();
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
             if (mount == RECIPES_MOUNT) {
@@ -319,6 +340,7 @@ public final class ApplyThread implements Runnable {
             }
             Object result = runner.apply(mount, transaction);
             progress.onTransaction(mount, System.nanoTime() - startedNanos);
+            progress.onPosition(transaction.zxid());
             mountResult = result;
             checks.onTransaction(transaction.payload().limit());
             observer.accept(transaction, mount);

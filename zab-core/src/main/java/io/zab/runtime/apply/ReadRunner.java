@@ -12,6 +12,8 @@ import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Runs each read between two transactions once its zxid is applied, and delivers the outcomes in batches. Confined to
@@ -23,6 +25,10 @@ public final class ReadRunner {
     /** The linearizable reads that are due, but wait for the comparison after the start (rule C6). */
     private final List<ApplyWork.Read> held = new ArrayList<>();
 
+    /** Renewals bypass the apply thread's queue. Their permits bound them. */
+    private final Queue<ApplyWork.Read> offered = new ConcurrentLinkedQueue<>();
+
+    private final PendingReads<ApplyWork.Read> renewals = new PendingReads<>();
     private final NodeScope scope;
     private final OpenReads open;
     private final Callbacks callbacks;
@@ -46,13 +52,40 @@ public final class ReadRunner {
     void forgetExpired() {
         held.forEach(this::add);
         held.clear();
-        waiting.removeIf(read -> read.read().isDecided(), read -> done.add(read.read()));
+        forgetExpired(waiting);
+        forgetExpired(renewals);
+    }
+
+    private void forgetExpired(PendingReads<ApplyWork.Read> reads) {
+        reads.removeIf(read -> read.read().isDecided(), read -> done.add(read.read()));
         flush();
     }
 
     /** Runs the reads whose zxid is at or before {@code applied}. */
-    void runThrough(Zxid applied) {
-        waiting.runThrough(applied, this::run);
+    void runThrough(Zxid applied, Runnable afterEach) {
+        waiting.runThrough(applied, read -> {
+            run(read);
+            afterEach.run();
+        });
+    }
+
+    /** Any thread. */
+    void offerRenewal(ApplyWork.Read renewal) {
+        offered.add(renewal);
+    }
+
+    boolean hasRenewals() {
+        return !offered.isEmpty() || !renewals.isEmpty();
+    }
+
+    /** Unlike a read, a renewal may run within a batch, where the database must not commit. */
+    void runRenewals(Zxid applied) {
+        for (ApplyWork.Read next = offered.poll(); next != null; next = offered.poll()) {
+            renewals.add(next.point(), next);
+            forgetExpired(renewals);
+        }
+        renewals.runThrough(applied, this::run);
+        flush();
     }
 
     private void run(ApplyWork.Read next) {
@@ -62,7 +95,9 @@ public final class ReadRunner {
             held.add(next);
             return;
         }
-        database.commit();
+        if (!read.isRenewal()) {
+            database.commit();
+        }
         long now = System.nanoTime();
         if (!done.isEmpty() && now - doneNanos >= Completions.TOGETHER_NANOS) {
             flush();

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements ReadRequest, Input {
     private final @Nullable Zxid point;
     private final Function<Zxid, ? extends T> function;
+    private boolean renewal;
 
     /**
      * Creates a read.
@@ -31,6 +32,15 @@ public final class PendingRead<T extends @Nullable Object> extends PendingOperat
         super(0, deadline, deadlineNanos, stages);
         this.point = point;
         this.function = function;
+    }
+
+    /** Makes it a {@link io.zab.MountHost#leaseBarrier}. To be called before it is admitted. */
+    public void markRenewal() {
+        renewal = true;
+    }
+
+    public boolean isRenewal() {
+        return renewal;
     }
 
     @Override

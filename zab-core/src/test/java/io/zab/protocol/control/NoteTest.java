@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerId;
 import io.zab.VoterChange;
+import io.zab.Zxid;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
@@ -48,6 +49,7 @@ class NoteTest {
         assertBytes(
                 new Note.PendingSteps(List.of(new UpgradeStep(256, 4, true, "no"))), "18 01 0100 00000004 01 00026e6f");
         assertBytes(new Note.Finish(), "19");
+        assertBytes(new Note.LeaderApplied(new Zxid(0x0102030405060708L)), "290102030405060708");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
         assertBytes(new Note.OwnStanding(Standing.SERVING), "21 00");

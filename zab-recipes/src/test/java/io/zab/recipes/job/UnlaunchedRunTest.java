@@ -68,6 +68,23 @@ class UnlaunchedRunTest {
     }
 
     @Test
+    void runWhoseClaimWaitsInABacklogBeyondStartWithinIsSkipped() {
+        winUnseen(DEFAULTS.startWithin(Duration.ofSeconds(5)));
+        for (int second = 21; second <= 30; second++) {
+            cluster.node(2).completeReads();
+            job.advanceTo(second);
+        }
+        job.returnsAtOnce = false;
+        cluster.node(2).stalled = false;
+        cluster.run();
+        assertThat(job.last().run().isValid()).isFalse();
+        job.last().end().accept(new NotLaunchedException("the run was no longer valid"));
+        job.starts.clear();
+        job.advanceTo(41);
+        assertThat(job.seconds()).containsExactly(40L);
+    }
+
+    @Test
     void closingNodeGivesBackTheRunThatItWasClaiming() {
         winUnseen(DEFAULTS);
         cluster.zab(2).process().close("the node is closed");

@@ -5,6 +5,8 @@ enum Activity {
     GRANTS,
     LOST_HOLDS,
     REFUTATIONS,
+    /** Renewals that completed before a linearizable read could have. */
+    OVERTAKING_RENEWALS,
     LAPSES,
     EXPIRIES,
     FAST_RELEASES,

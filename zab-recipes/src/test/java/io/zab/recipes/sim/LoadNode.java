@@ -8,6 +8,7 @@ import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
+import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
 import io.zab.recipes.internal.process.RecipeHost;
@@ -182,6 +183,11 @@ final class LoadNode implements ProcessClient, RecipeHost {
     }
 
     @Override
+    public boolean threatensLease(int proposer, ByteBuffer request) {
+        return Threats.threatens(id(), proposer, request.position(request.position() + Long.BYTES));
+    }
+
+    @Override
     public void onLeading(long epoch) {
         post(() -> recipes.onLeading(epoch));
     }
@@ -224,6 +230,15 @@ final class LoadNode implements ProcessClient, RecipeHost {
         permits.onUrgent();
         host.read(
                 deadline.toNanos(),
+                () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
+                cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
+    }
+
+    @Override
+    public void leaseBarrier(Duration lease, Completion completion) {
+        permits.onUrgent();
+        host.renew(
+                lease.toNanos(),
                 () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
                 cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
     }

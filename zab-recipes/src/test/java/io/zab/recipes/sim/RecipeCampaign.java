@@ -41,7 +41,7 @@ public final class RecipeCampaign {
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
             + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]"
-            + " [--membership] [--upgrade] [--saturated] [--clients] [--load[=KIND,...]]";
+            + " [--membership] [--upgrade] [--saturated] [--backlogs] [--clients] [--load[=KIND,...]]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
@@ -51,6 +51,7 @@ public final class RecipeCampaign {
     private boolean upgrade;
     private boolean saturated;
     private boolean clients;
+    private boolean backlogs;
     /** The kinds of generated load; empty in a campaign with faults. */
     private List<LoadKind> loads = List.of();
 
@@ -98,6 +99,7 @@ public final class RecipeCampaign {
                 case "membership" -> membership = true;
                 case "upgrade" -> upgrade = true;
                 case "saturated" -> saturated = true;
+                case "backlogs" -> backlogs = true;
                 case "clients" -> clients = true;
                 case "load" -> loads = LoadKind.parse(value);
                 default -> plan = plan.with(option[0], value);
@@ -147,6 +149,10 @@ public final class RecipeCampaign {
         if (saturated) {
             recipes.saturateDuringTheFaults();
         }
+        if (backlogs) {
+            recipes.addBacklogs();
+            options = plan.seed() % 8 >= 6 ? options.withDatabases() : options;
+        }
         if (clients) {
             recipes.addClients();
         }
@@ -183,7 +189,7 @@ public final class RecipeCampaign {
     String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
                 + " --leases=" + leases + (membership ? " --membership" : "") + (upgrade ? " --upgrade" : "")
-                + (saturated ? " --saturated" : "") + (clients ? " --clients" : "")
+                + (saturated ? " --saturated" : "") + (backlogs ? " --backlogs" : "") + (clients ? " --clients" : "")
                 + (loads.isEmpty() ? "" : " --load=" + loadOf(plan));
     }
 

@@ -54,6 +54,7 @@ final class RecipeRun implements Workload {
 
     final SplittableRandom random;
     final ClientChecks clients = new ClientChecks(this);
+    final RenewalChecks renewals = new RenewalChecks(this);
     final WallClocks wallClocks = new WallClocks(this);
 
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
@@ -74,6 +75,7 @@ final class RecipeRun implements Workload {
     private boolean fillsLog;
     private boolean upgrades;
     private boolean saturated;
+    private boolean backlogs;
     private boolean hasClients;
     private Violation violation;
 
@@ -155,6 +157,24 @@ final class RecipeRun implements Workload {
         workloads.forEach(workload -> workload.onStart(node));
         sessions.watch(node);
         actLater(node);
+        if (backlogs) {
+            varyApplyCost(node);
+            probeLater(node);
+        }
+    }
+
+    private void varyApplyCost(SimNode node) {
+        node.applyNanos = oneIn(3) ? 0 : upToLeases(0.1);
+        node.after(random.nextLong(3 * leaseNanos), () -> varyApplyCost(node));
+    }
+
+    private void probeLater(SimNode node) {
+        node.after(upToLeases(0.2), () -> {
+            if (isLoaded() && node.isOpen()) {
+                node.probeRenewal();
+                probeLater(node);
+            }
+        });
     }
 
     private void actLater(SimNode node) {
@@ -200,6 +220,7 @@ final class RecipeRun implements Workload {
         if (transaction.zxid().value() > applied()) {
             LogEntry entry = clients.afterRecord(reference.apply(record, transaction));
             sessions.afterRecord(entry);
+            renewals.afterRecord(entry);
             workloads.forEach(workload -> workload.afterRecord(entry));
         }
         return reference.resultAt(transaction.zxid().value());
@@ -213,6 +234,11 @@ final class RecipeRun implements Workload {
     /** Makes the nodes reject all ordinary writes during the faults, and some priority commands. */
     void saturateDuringTheFaults() {
         saturated = true;
+    }
+
+    /** Makes the state machines slow for most of the time of the faults, each by a changing amount. */
+    void addBacklogs() {
+        backlogs = true;
     }
 
     /** Makes most processes use the recipes through a client, and the others through their node. */

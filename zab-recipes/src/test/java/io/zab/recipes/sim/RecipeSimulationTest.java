@@ -70,6 +70,13 @@ class RecipeSimulationTest {
 
     @Test
     @Tag("long")
+    void invariantsHoldWhileRenewalsOvertakeBacklogs() throws InterruptedException {
+        assertPasses("--backlogs", "--seeds=1..15", "--peers=3", "--leases=6");
+        assertExercised(Activity.OVERTAKING_RENEWALS, Activity.GRANTS, Activity.EXPIRIES, Activity.RESTORES);
+    }
+
+    @Test
+    @Tag("long")
     void locksAndJobsWorkOnSaturatedNodes() throws InterruptedException {
         assertPasses("--saturated", "--seeds=1..15", "--peers=3", "--leases=5");
         assertExercised(Activity.GRANTS, Activity.LOST_HOLDS, Activity.JOB_RUNS, Activity.INTERRUPTED_JOB_RUNS);

@@ -13,6 +13,7 @@ import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
+import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.InstanceReporter;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.node.gateway.Gateway;
@@ -42,6 +43,8 @@ final class SimNode implements ProcessClient, RecipeHost {
     final LeaseBound leaseBound;
 
     long heapBytes = Long.MAX_VALUE;
+    /** What each record costs the apply thread during the faults. */
+    long applyNanos;
 
     private final RecipeRun run;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
@@ -100,6 +103,9 @@ final class SimNode implements ProcessClient, RecipeHost {
         ByteBuffer payload = transaction.payload().duplicate();
         byte[] record = new byte[payload.remaining() - Long.BYTES];
         payload.get(payload.position() + Long.BYTES, record);
+        if (applyNanos > 0 && run.isLoaded()) {
+            host.occupyApplyThread(applyNanos);
+        }
         Object expected = run.resultOf(record, transaction);
         lastResult = recipes.apply(record, transaction);
         run.check(
@@ -157,6 +163,11 @@ final class SimNode implements ProcessClient, RecipeHost {
             }
         }
         run.onStart(this);
+    }
+
+    @Override
+    public boolean threatensLease(int proposer, ByteBuffer request) {
+        return Threats.threatens(id(), proposer, request.position(request.position() + Long.BYTES));
     }
 
     @Override
@@ -245,14 +256,29 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     @Override
     public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
-        long began = nanoTime();
         host.read(
                 deadline.toNanos(),
+                () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
+                cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
+    }
+
+    @Override
+    public void leaseBarrier(Duration lease, Completion completion) {
+        long began = nanoTime();
+        Runnable check = run.renewals.begin(this);
+        host.renew(
+                lease.toNanos(),
                 () -> {
+                    check.run();
                     leaseBound.onRead(began);
                     locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null));
                 },
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
+    }
+
+    /** Renews without a session, to reach the moments after a start or a lapse too. */
+    void probeRenewal() {
+        host.renew(run.leaseNanos(), run.renewals.begin(this), cause -> {});
     }
 
     private Outcome counted(Outcome outcome) {

@@ -25,6 +25,7 @@ final class LaggingPeerFault {
         this.simulation = simulation;
         this.options = options;
         boolean possible = options.snapshotNanos() > 0
+                && !options.healsAll
                 && options.peers > 2
                 && model.committed().sealed()
                 && model.peers().stream().noneMatch(ModelPeer::impaired);

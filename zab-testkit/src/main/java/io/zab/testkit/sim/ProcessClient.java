@@ -1,5 +1,7 @@
 package io.zab.testkit.sim;
 
+import java.nio.ByteBuffer;
+
 /**
  * An {@link Application} that also acts as a client of its own process, as a mount does on a real node. The events
  * arrive on the simulated protocol thread.
@@ -16,6 +18,11 @@ public interface ProcessClient extends Application {
 
     /** Called when this process, as the leader, begins to synchronise a follower. */
     void onFollowerSync(int peer);
+
+    /** Returns whether {@link ProcessHost#renew} must wait for this request, which begins with its eight-byte number. */
+    default boolean threatensLease(int proposer, ByteBuffer request) {
+        return true;
+    }
 
     /** Called before a graceful shutdown. Requests proposed here precede it. */
     void onClosing();

@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.Zxid;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.predicate.Predicates;
@@ -94,6 +95,15 @@ public final class ProcessHost {
         }
     }
 
+    /** Like {@link #read}, for a {@link io.zab.MountHost#leaseBarrier}. */
+    public void renew(long leaseNanos, Runnable reached, Consumer<Outcome.Cause> failed) {
+        if (!simulation.isSettled()) {
+            SimRead read = process.clients().read(0, null, deadline(leaseNanos), zxid -> reached.run());
+            read.renewal = true;
+            read.onFailure(failed);
+        }
+    }
+
     /** Adds this much work to the apply thread. Later batches and reads wait for it. */
     public void occupyApplyThread(long nanos) {
         simulation.machines().occupyApply(process.id(), nanos);
@@ -132,6 +142,14 @@ public final class ProcessHost {
             client.onLeading(epoch);
         }
         ledEpoch = epoch;
+    }
+
+    /** Stands in for the leader's note, which the simulated network does not carry. It serves only liveness. */
+    void reportApplied(PeerId to, Zxid position) {
+        SimProcess follower = simulation.process(to.value());
+        if (follower != null) {
+            follower.leases.onLeaderApplied(position);
+        }
     }
 
     ProcessClient client() {

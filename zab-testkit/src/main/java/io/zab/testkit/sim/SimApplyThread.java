@@ -33,11 +33,15 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
     private final ApplyControl control;
     private final Deque<Object> waiting = new ArrayDeque<>();
     private final SimReads reads;
+    private final SimReads renewals;
     private final Application application;
     /** Null unless the run has databases. */
     private final @Nullable SimMounts mounts;
 
     private final @Nullable SimExports exports;
+    /** The last applied or restored record, which may be inside a batch. */
+    private Zxid position = Zxid.NONE;
+
     private boolean applying;
     private long queuedBytes;
     private int sinceSnapshot;
@@ -65,6 +69,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         this.model = process.model();
         this.store = store;
         this.application = environment.application(id);
+        this.renewals = new SimReads(process, application);
         this.reads = new SimReads(process, application);
         SnapshotHeader snapshot = store.recovered().snapshot();
         this.applier = new Applier(id, boot, snapshot);
@@ -94,6 +99,15 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
     void offer(SimReads.IndexedRead read) {
         waiting.add(read);
         plan();
+    }
+
+    void renew(SimRead renewal, Zxid point) {
+        renewals.add(new SimReads.IndexedRead(renewal, point));
+        wake();
+    }
+
+    Zxid position() {
+        return position;
     }
 
     /** Makes the state machine throw on the n-th transaction from now. */
@@ -152,6 +166,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         if (waitsForView()) {
             return;
         }
+        runRenewals();
         Object first = waiting.poll();
         if (first instanceof SnapshotHeader header) {
             restore(header);
@@ -186,6 +201,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         }
         control.afterRound(process.clock());
         reads.report();
+        renewals.report();
         plan();
     }
 
@@ -198,7 +214,14 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         }
     }
 
+    private void runRenewals() {
+        if (control.mayRead()) {
+            renewals.runThrough(position, () -> {});
+        }
+    }
+
     private void runReads() {
+        runRenewals();
         if (control.mayRead()) {
             reads.runThrough(applier.applied(), () -> {
                 if (mounts != null) {
@@ -214,6 +237,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         }
         queuedBytes -= batch.lengthBytes();
         applier.apply(batch, this);
+        position = batch.last();
         if (mounts != null) {
             unchecked(() -> mounts.afterBatch(applier.place()));
         }
@@ -229,12 +253,14 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         if (failIn > 0 && --failIn == 0) {
             throw new ApplyFailure();
         }
+        runRenewals();
         sinceSnapshot++;
         environment.model().listeners().effect(model, transaction);
         if (mounts != null) {
             mounts.apply(transaction);
         }
         answer = application.apply(transaction);
+        position = transaction.zxid();
         return answer;
     }
 
@@ -267,6 +293,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         }
         unopened = null;
         control.onRestored(header);
+        position = header.zxid();
         sinceSnapshot = 0;
         Zxid zxid = header.zxid();
         @Nullable PeerEntry own = applier.own();

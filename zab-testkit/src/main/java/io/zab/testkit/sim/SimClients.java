@@ -200,7 +200,9 @@ public final class SimClients {
         if (read.complete()) {
             openReads--;
             environment.note(process.id(), "read ran", read, seen.value());
-            environment.model().listeners().readDone(model, read.read(), seen);
+            if (!read.renewal) {
+                environment.model().listeners().readDone(model, read.read(), seen);
+            }
             read.saw(seen);
             if (history != null && application instanceof Register register) {
                 history.readCompleted(read.read().number(), register, environment.now());

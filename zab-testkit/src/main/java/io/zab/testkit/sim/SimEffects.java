@@ -77,6 +77,7 @@ final class SimEffects implements Effects {
     public void send(PeerId to, long link, Message message) {
         countEffect();
         environment.model().listeners().send(model, to, message);
+        process.onSend(to, message);
         environment.transmit(process, to, link, message);
     }
 
@@ -94,6 +95,7 @@ final class SimEffects implements Effects {
         countEffect();
         environment.note(id, "store", op, number);
         environment.model().asked(model, number, op);
+        process.onStore(op);
         log.offer(number, op);
     }
 
@@ -135,7 +137,11 @@ final class SimEffects implements Effects {
         countEffect();
         SimRead read = (SimRead) barrier;
         clients.readIndexed(read, point);
-        apply.offer(new SimReads.IndexedRead(read, point));
+        if (read.renewal) {
+            process.leases.add(read, point);
+        } else {
+            apply.offer(new SimReads.IndexedRead(read, point));
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
 import io.zab.protocol.DriverSettings;
+import io.zab.protocol.LeaseBarriers;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.PeerStatus;
@@ -55,6 +56,7 @@ public final class SimProcess {
     private final WatchedPeer watched;
     private final Peer peer;
     private final Hearing hearing;
+    final LeaseBarriers<SimRead> leases;
     private final long epochRecordsMax;
 
     private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
@@ -111,6 +113,10 @@ public final class SimProcess {
         this.clients = new SimClients(this, environment);
         this.changes = new SimChanges(this, environment);
         this.apply = new SimApplyThread(this, environment, store, settings.self(), settings.boot(), mounts);
+        this.leases = new LeaseBarriers<>(
+                found.range().last(),
+                record -> host == null || host.client().threatensLease(record.peer(), record.payload()),
+                settings.timings().heartbeat());
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
         var driver = new DriverSettings(
@@ -241,6 +247,29 @@ public final class SimProcess {
         }
     }
 
+    void onStore(StoreOp op) {
+        if (apply.application() instanceof ProcessClient) {
+            leases.onStore(op);
+        }
+    }
+
+    void onSend(PeerId to, Message message) {
+        if (host != null
+                && message instanceof Message.ReadIndexReply reply
+                && leases.takeReport(to, reply, apply.position(), clock())) {
+            host.reportApplied(to, apply.position());
+        }
+    }
+
+    private void releaseRenewals() {
+        if (!leases.isEmpty()) {
+            if (effects.leads()) {
+                leases.onLeaderApplied(apply.position());
+            }
+            leases.release(peer.status().committed(), clock(), apply::renew);
+        }
+    }
+
     private void tickLater() {
         environment.schedule(this, Environment.Work.TICK, () -> {
             if (!roundPlanned && !asleep) {
@@ -291,6 +320,7 @@ public final class SimProcess {
                 next.accept(watched);
             }
             watched.endOfInput();
+            releaseRenewals();
             sleepIfIdle();
         });
         if (host != null) {

@@ -14,6 +14,8 @@ public final class SimRead implements ReadRequest {
     private Consumer<Outcome.Cause> onFailure = cause -> {};
     private boolean done;
     private boolean ran;
+    /** Whether it renews a lease. Only its read index is then linearizable, and not the state that it sees. */
+    boolean renewal;
 
     /** @param client receives the zxid that the read saw */
     SimRead(ModelRead read, long deadlineNanos, Consumer<Zxid> client) {

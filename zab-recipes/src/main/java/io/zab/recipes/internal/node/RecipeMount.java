@@ -16,6 +16,7 @@ import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LocalProcess;
@@ -27,6 +28,7 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
@@ -34,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -235,6 +238,11 @@ public final class RecipeMount extends RecipeThreads
         forward(host().readBarrier(deadline, lane), completion);
     }
 
+    @Override
+    public void leaseBarrier(Duration lease, Completion completion) {
+        forward(host().leaseBarrier(lease), completion);
+    }
+
     private void forward(CompletableFuture<?> future, Completion completion) {
         var unused = future.whenComplete((result, failure) -> {
             try {
@@ -318,6 +326,11 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public boolean hasSessions() {
         return hasOtherSessions || (hasOwnSession && !isStandalone());
+    }
+
+    @Override
+    public Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
+        return Optional.of((proposer, record) -> Threats.threatens(self, proposer.value(), record));
     }
 
     @Override

@@ -100,6 +100,11 @@ public interface RecipeHost extends Platform {
     /** Completes once this node has applied everything that was committed before the call. */
     void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion);
 
+    /** See {@link MountHost#leaseBarrier}. */
+    default void leaseBarrier(Duration lease, Completion completion) {
+        readBarrier(MountHost.Lane.CONTROL, lease, completion);
+    }
+
     /** See {@link MountHost#isStandalone}. */
     default boolean isStandalone() {
         return false;

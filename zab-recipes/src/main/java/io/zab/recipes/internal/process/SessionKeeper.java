@@ -202,7 +202,7 @@ public final class SessionKeeper {
     private void renew(Attempt attempt) {
         long began = process.scheduler().now();
         long late = attempt.lateNanos;
-        process.host().readBarrier(MountHost.Lane.CONTROL, process.settings().lease(), (reached, failure) -> {
+        process.host().leaseBarrier(process.settings().lease(), (reached, failure) -> {
             if (!isCurrent(attempt)) {
                 return;
             }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The member sessions. A session is named by the zxid of the record that opened it.
  *
- * <p>A holder renews its lease with a linearizable read that shows its session open and not suspected, so renewal
+ * <p>A holder renews its lease if its session is open and not suspected after all committed {@code Threats}, so renewal
  * writes nothing. A suspicion starts a timer of 1.25 leases, and the session ends unless its holder refutes it first.
  * Every successful renewal began before the suspicion was applied anywhere, so the lease runs out before the timer
  * fires, as long as clock rates differ by at most a factor of 1.25.

@@ -44,6 +44,7 @@ final class RunSupervisor {
     }
 
     private final RecipeProcess process;
+    private final VoterClock clock;
     private final String name;
     private final JobOptions options;
     private final TaskStarter starter;
@@ -68,6 +69,7 @@ final class RunSupervisor {
             EndListener listener,
             Runnable onAbandonedTaskEnd) {
         this.process = jobs.process;
+        this.clock = jobs.clock;
         this.name = name;
         this.options = options;
         this.starter = starter;
@@ -169,7 +171,7 @@ final class RunSupervisor {
             alarm = process.scheduler()
                     .at(deadline, () -> revokeRun(run, "it reached its maximum run time of " + limit));
         });
-        if (revokedAlready) {
+        if (revokedAlready || isOverdue(row)) {
             hold.lose();
         }
         process.beginManagedTask();
@@ -180,6 +182,16 @@ final class RunSupervisor {
                 process.host().fail(e); // Otherwise the run might never end.
             }
         });
+    }
+
+    /** A session outlasts a backlog, so a claim may be applied long after {@code startWithin} was checked. */
+    private boolean isOverdue(JobRow.Run row) {
+        return !row.triggered()
+                && options.startWithin()
+                        .filter(limit -> clock.now() - row.occurrence() > limit.toMillis()
+                                && clock.now() - row.startedAt()
+                                        > process.settings().lease().toMillis())
+                        .isPresent();
     }
 
     /** Invalidates the active run, and ends it when its task returns or a second later. */

@@ -1,0 +1,44 @@
+package io.zab.recipes.internal.format.command;
+
+import io.zab.Tag;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds the records that can take a session, a hold or a run from a live node. A lease renewal waits for these, and may overtake
+ * all others. {@code ThreatsTest} gives the reason for each command.
+ */
+public final class Threats {
+    private static final int SESSIONS = Records.codeOf(SessionCommand.class);
+    private static final int LOCKS = Records.codeOf(LockCommand.class);
+    private static final int JOBS = Records.codeOf(JobCommand.class);
+    private static final int CLIENTS = Records.codeOf(ClientCommand.class);
+    private static final int FORWARD =
+            ClientCommand.Forward.class.getAnnotation(Tag.class).value();
+
+    private Threats() {}
+
+    /** It runs on the protocol thread, so it neither copies nor decodes the records of queues and keys. */
+    public static boolean threatens(int node, int proposer, ByteBuffer record) {
+        int start = record.position();
+        boolean forwarded = record.remaining() > ClientCommand.FORWARD_BYTES
+                && record.get(start) == CLIENTS
+                && record.getShort(start + 1) == FORWARD;
+        start += forwarded ? ClientCommand.FORWARD_BYTES : 0;
+        int code = record.hasRemaining() ? record.get(start) : -1;
+        if (code != SESSIONS && code != LOCKS && code != JOBS) {
+            return false;
+        }
+        byte[] bytes = new byte[record.limit() - start];
+        record.get(start, bytes);
+        Command command = Records.decode(bytes);
+        if (command instanceof SessionCommand.Suspect suspect) {
+            return suspect.peer() == node || suspect.peer() == SessionCommand.ALL_PEERS;
+        } else if (command instanceof SessionCommand.ReleaseGone gone) {
+            return gone.peer() == node;
+        } else if (command instanceof SessionCommand.Open || command instanceof SessionCommand.Close) {
+            return proposer == node && !forwarded;
+        }
+        // The node may not have applied the grant yet, so it cannot know whose token this is.
+        return command instanceof LockCommand.Revoke || command instanceof JobCommand.Revoke;
+    }
+}

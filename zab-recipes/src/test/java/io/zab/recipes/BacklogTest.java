@@ -1,0 +1,110 @@
+package io.zab.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.MountHost;
+import io.zab.MountListener;
+import io.zab.PeerId;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import io.zab.ZabNode;
+import io.zab.testkit.cluster.TestCluster;
+import java.io.DataInputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Renewals on real threads, behind work that takes far longer than any lease unless the test ends it. */
+@Timeout(120)
+class BacklogTest {
+    private static final Duration LEASE = Duration.ofSeconds(30);
+    private static final Duration WAIT = Duration.ofMinutes(2);
+    private static final long THREAT = 1;
+    private static final int STEPS = 4_000;
+
+    private final AtomicLong steps = new AtomicLong();
+    private volatile boolean slow = true;
+
+    private long work() {
+        LockSupport.parkNanos(slow ? 20_000_000 : 0);
+        return steps.incrementAndGet();
+    }
+
+    private final class Library implements TypedStateMachine<Long, Long>, MountListener {
+        final Mount<Long, Long, Library> mount = Mount.withListener(1, "library", 1, Codec.longs(), this, this);
+        volatile MountHost host;
+        volatile boolean threatened;
+
+        @Override
+        public Long apply(Long command, Transaction transaction) {
+            work();
+            threatened = command == THREAT;
+            return command;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInputStream in) {}
+
+        @Override
+        public void onStart(MountHost started) {
+            host = started;
+        }
+
+        @Override
+        public boolean hasSessions() {
+            return false;
+        }
+
+        @Override
+        public Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
+            return Optional.of((proposer, command) -> command.getLong() == THREAT);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void renewalOvertakesCommandsAndReadsButNoThreat(boolean reads) throws Exception {
+        try (TestCluster<Library> cluster = TestCluster.start(1, builder -> {
+            Library library = new Library();
+            builder.mount(library.mount);
+            return library;
+        })) {
+            Library library = cluster.get(1);
+            ZabNode node = cluster.node(1);
+            long end = library.mount.proposeWithZxid(0L).get().zxid().value() + (reads ? 0 : STEPS);
+            CompletableFuture<?> last = null;
+            for (int i = 0; i < STEPS; i++) {
+                last = reads ? node.readLocal(this::work, WAIT) : library.mount.propose(0L, WAIT);
+            }
+            cluster.await(() -> node.status().committedZxid().value() >= end);
+
+            library.host.leaseBarrier(LEASE).get();
+            assertThat(last).isNotDone();
+
+            long before = node.status().lastZxid().value();
+            var unused = library.mount.propose(THREAT, WAIT);
+            cluster.await(() -> node.status().committedZxid().value() > before);
+            CompletableFuture<Boolean> sawThreat =
+                    library.host.leaseBarrier(LEASE).thenApply(zxid -> library.threatened);
+            long seen = steps.get();
+            cluster.await(() -> steps.get() > seen + 5);
+            slow = false;
+            assertThat(sawThreat.get()).isTrue();
+        }
+    }
+}
