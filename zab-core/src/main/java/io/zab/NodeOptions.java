@@ -93,6 +93,9 @@ final class NodeOptions {
 
     boolean waitForRoom;
     boolean rejectEarly;
+    /** So many commands of 300 ms still fit into a default lease. */
+    int pacingWindow = 8;
+
     long snapshotTransactions = 100_000;
 
     @Nullable
@@ -191,7 +194,8 @@ final class NodeOptions {
                         ? NodeConfig.Payload.exactly(payloadBytesMax)
                         : new NodeConfig.Payload(payloadBytesMax, payloadBytesPreferred, PAYLOAD_BYTES_LIMIT),
                 memory,
-                new NodeConfig.Admission(outstanding.requests(), outstanding.bytes(), waitForRoom, rejectEarly),
+                new NodeConfig.Admission(
+                        outstanding.requests(), outstanding.bytes(), waitForRoom, rejectEarly, pacingWindow),
                 new NodeConfig.Snapshots(
                         snapshotTransactions, snapshotLogBytes(), snapshotLogBytes != null, checkpoints),
                 segmentBytes(),
@@ -328,6 +332,7 @@ final class NodeOptions {
                                 + payloadBytesMax + ", or the largest payload could never be proposed");
             }
         }
+        check(problems, "pacingWindow", pacingWindow, 1, Integer.MAX_VALUE);
         check(problems, "snapshotEvery: transactions", snapshotTransactions, 1, Long.MAX_VALUE);
         check(problems, "snapshotEvery: logBytes", snapshotLogBytes(), 1, Long.MAX_VALUE);
         check(problems, "segmentBytes", segmentBytes(), SEGMENT_BYTES_MIN, SEGMENT_BYTES_LIMIT);

@@ -431,6 +431,20 @@ public final class ZabNodeBuilder {
     }
 
     /**
+     * Sets how many commands of a burst the node replicates at once while the cluster has sessions. The default is 8. The rest
+     * follows in growing parts, each of which takes a commit.
+     *
+     * <p>Raise it if all commands are cheap. Every node's lock requests may wait until this many are applied.
+     *
+     * @param commands at least 1
+     * @return this builder
+     */
+    public ZabNodeBuilder pacingWindow(int commands) {
+        options.pacingWindow = commands;
+        return this;
+    }
+
+    /**
      * Sets exactly how often the node takes a snapshot; whichever limit is reached first triggers it.
      *
      * <p>Without this call, the limits are 100,000 transactions and 256 MiB. If the last snapshot exceeds 16 MiB, the node

@@ -98,7 +98,8 @@ public record NodeConfig(
         }
     }
 
-    public record Admission(int requestsMax, long bytesMax, boolean waitForRoom, boolean rejectEarly) {}
+    public record Admission(
+            int requestsMax, long bytesMax, boolean waitForRoom, boolean rejectEarly, int pacingWindow) {}
 
     /** @param isExact whether the application has set the interval */
     public record Snapshots(long transactions, long logBytes, boolean isExact, boolean checkpoints) {}
@@ -150,7 +151,11 @@ public record NodeConfig(
                 sizes,
                 budget,
                 new Admission(
-                        outstanding.requests(), outstanding.bytes(), admission.waitForRoom, admission.rejectEarly),
+                        outstanding.requests(),
+                        outstanding.bytes(),
+                        admission.waitForRoom,
+                        admission.rejectEarly,
+                        admission.pacingWindow),
                 snapshots,
                 segmentBytes,
                 diskReserveBytes,

@@ -346,6 +346,7 @@ public final class NodeStarter {
     private MountGate gate(ApplyProgress progress) {
         return new MountGate(
                 config.timeouts().followerTimeout(),
+                config.admission().pacingWindow(),
                 config.mounts(),
                 driver.control(),
                 driver.layouts(),

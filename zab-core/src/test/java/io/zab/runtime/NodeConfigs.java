@@ -35,7 +35,7 @@ public final class NodeConfigs {
                 Duration.ofSeconds(20),
                 NodeConfig.Payload.exactly(payloadBytesMax),
                 MemoryBudget.fit(Long.MAX_VALUE, payloadBytesMax, size, null),
-                new NodeConfig.Admission(1000, 1 << 20, false, false),
+                new NodeConfig.Admission(1000, 1 << 20, false, false, 8),
                 new NodeConfig.Snapshots(1_000_000, 1 << 30, true, true),
                 1 << 20,
                 reserve,

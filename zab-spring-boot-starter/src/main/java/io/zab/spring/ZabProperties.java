@@ -48,6 +48,7 @@ import org.springframework.util.unit.DataSize;
  * @param memoryBudget Most heap that the node uses for requests and log records. The default is half of the heap.
  * @param waitForRoom Whether a request over zab.outstanding-max blocks instead of failing.
  * @param rejectEarly Whether a node rejects requests below zab.outstanding-max from its first overflow, not after a second.
+ * @param pacingWindow How many commands of a burst a node replicates at once while the cluster has sessions. The default is 8.
  * @param checkpoints Whether an on-disk state machine keeps its database across a restart. It does by default. Turn it off
  *     only to move back to a plain state machine.
  * @param segmentSize Size at which the node starts a new log file. The default is 64MB.
@@ -83,6 +84,7 @@ record ZabProperties(
         @Nullable DataSize memoryBudget,
         @DefaultValue("false") boolean waitForRoom,
         @DefaultValue("false") boolean rejectEarly,
+        @Nullable Integer pacingWindow,
         @Nullable Boolean checkpoints,
         @Nullable DataSize segmentSize,
         @Nullable DataSize diskReserve,

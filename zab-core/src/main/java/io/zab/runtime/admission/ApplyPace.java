@@ -12,8 +12,6 @@ import java.util.function.LongSupplier;
  * each window takes at least one commit. Not thread-safe.
  */
 final class ApplyPace {
-    /** An application's command may take any time. So many commands of 300 ms still fit into a default lease. */
-    private static final int APPLICATION_WINDOW = 8;
 
     /** The commands of zab's own mounts are cheap, so this many are always admitted. That keeps batches large. */
     private static final int LIBRARY_WINDOW = 256;
@@ -40,10 +38,10 @@ final class ApplyPace {
     /** Whether the window has held a proposal back since then. */
     private boolean limited;
 
-    ApplyPace(int mount, Duration followerTimeout, ApplyCosts costs, LongSupplier clock) {
+    ApplyPace(int mount, int pacingWindow, Duration followerTimeout, ApplyCosts costs, LongSupplier clock) {
         this.library = mount >= ApplyCosts.LIBRARY_SLOT;
         this.mount = mount;
-        this.firstWindow = library ? LIBRARY_WINDOW : APPLICATION_WINDOW;
+        this.firstWindow = library ? Math.max(LIBRARY_WINDOW, pacingWindow) : pacingWindow;
         this.runningMin = library ? LIBRARY_WINDOW : 1;
         this.timeoutNanos = followerTimeout.toNanos();
         this.costs = costs;

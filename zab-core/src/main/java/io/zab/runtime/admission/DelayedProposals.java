@@ -35,13 +35,14 @@ public final class DelayedProposals {
     /** {@link Throttle} limits the proposals while the node is {@code saturated}, and {@link ApplyPace} while it {@code mayHaveSessions}. */
     public DelayedProposals(
             Duration followerTimeout,
+            int pacingWindow,
             BooleanSupplier saturated,
             BooleanSupplier mayHaveSessions,
             ApplyCosts costs,
             LongSupplier clock,
             Runnable onDelayed) {
         this.mayHaveSessions = mayHaveSessions;
-        this.newPace = mount -> new ApplyPace(mount, followerTimeout, costs, clock);
+        this.newPace = mount -> new ApplyPace(mount, pacingWindow, followerTimeout, costs, clock);
         this.throttle = new Throttle(followerTimeout, clock);
         this.saturated = saturated;
         this.onDelayed = onDelayed;

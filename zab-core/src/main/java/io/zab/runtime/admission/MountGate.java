@@ -59,6 +59,7 @@ public final class MountGate {
 
     public MountGate(
             Duration followerTimeout,
+            int pacingWindow,
             List<MountSpec> mounts,
             Control control,
             LayoutGuard layouts,
@@ -78,6 +79,7 @@ public final class MountGate {
         this.board = board;
         this.delayed = new DelayedProposals(
                 followerTimeout,
+                pacingWindow,
                 permits::isThrottled,
                 mayHaveSessions,
                 costs,

@@ -23,8 +23,18 @@ class DelayedProposalsTest {
     private boolean sessions;
     private long applyMicros;
     private int mount;
-    private final DelayedProposals delayed = new DelayedProposals(
-            Duration.ofSeconds(1), () -> saturated, () -> sessions, costs, () -> millis * 1_000_000, () -> counted++);
+    private DelayedProposals delayed = withWindow(8);
+
+    private DelayedProposals withWindow(int window) {
+        return new DelayedProposals(
+                Duration.ofSeconds(1),
+                window,
+                () -> saturated,
+                () -> sessions,
+                costs,
+                () -> millis * 1_000_000,
+                () -> counted++);
+    }
 
     /** Makes this a node with sessions that has not overflowed. */
     private void applyEachIn(long micros) {
@@ -95,6 +105,19 @@ class DelayedProposalsTest {
             completeAfter(300);
         }
         assertThat(atPeer).isEqualTo(submitted);
+    }
+
+    @Test
+    void batchAfterAPauseStartsWithTheConfiguredWindow() {
+        delayed = withWindow(200);
+        applyEachIn(5);
+        submit(1_000, Lane.DEFAULT);
+        completeAll();
+        millis += 1_000;
+
+        submit(1_000, Lane.DEFAULT);
+
+        assertThat(unapplied).hasSize(200);
     }
 
     @Test

@@ -37,6 +37,7 @@ public enum Key {
     MEMORY_BUDGET("memory-budget", "memoryBudget", "--memory-budget"),
     WAIT_FOR_ROOM("wait-for-room", "waitForRoom", "", ZAB, SPRING),
     REJECT_EARLY("reject-early", "rejectEarly", ""),
+    PACING_WINDOW("pacing-window", "pacingWindow", ""),
     SEGMENT_SIZE("segment-size", "segmentBytes", ""),
     DISK_RESERVE("disk-reserve", "diskReserve", ""),
     HEARTBEAT("timeouts.heartbeat", "heartbeat", "--heartbeat"),

@@ -285,6 +285,7 @@ public final class NodeSettings {
         values.bytes(Key.DISK_RESERVE).ifPresent(builder::diskReserve);
         builder.waitForRoom(values.flag(Key.WAIT_FOR_ROOM, false));
         builder.rejectEarly(values.flag(Key.REJECT_EARLY, false));
+        values.integer(Key.PACING_WINDOW).ifPresent(builder::pacingWindow);
         requireBothOrNeither(Key.OUTSTANDING_REQUESTS, Key.OUTSTANDING_SIZE);
         values.integer(Key.OUTSTANDING_REQUESTS)
                 .ifPresent(requests ->

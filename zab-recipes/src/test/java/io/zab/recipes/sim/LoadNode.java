@@ -70,7 +70,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
         permits = new Permits(REQUESTS_MAX, (64 << 20) / LoadRun.SCALE, TIMEOUTS.followerTimeout(), host::clock);
         costs = new ApplyCosts();
         delayed = new DelayedProposals(
-                TIMEOUTS.followerTimeout(), permits::isThrottled, () -> true, costs, host::clock, () -> {});
+                TIMEOUTS.followerTimeout(), 8, permits::isThrottled, () -> true, costs, host::clock, () -> {});
         recipes = new RecipeNode(this);
         Duration lease = TIMEOUTS.followerTimeout().multipliedBy(3);
         recipes.process()

@@ -86,7 +86,7 @@ final class Incarnation implements NodeListener {
                 NodeConfig.Payload.exactly(4096),
                 MemoryBudget.fit(Long.MAX_VALUE, 4096, machine.peers.size(), null),
                 new NodeConfig.Admission(
-                        2 << random.nextInt(8), 8192L << random.nextInt(8), random.nextBoolean(), false),
+                        2 << random.nextInt(8), 8192L << random.nextInt(8), random.nextBoolean(), false, 8),
                 new NodeConfig.Snapshots(4 << random.nextInt(5), 1 << 20, true, true),
                 /* segmentBytes= */ 8192,
                 RESERVE_BYTES,
