@@ -96,12 +96,15 @@ final class RecipeRun implements Workload {
         long timeout = control.timings().followerTimeout().toNanos();
         leaseNanos = timeout * random.nextInt(2, 4);
         paceNanos = timeout * control.peers() / random.nextInt(4, 24);
-        fastRelease = oneIn(4);
+        fastRelease = oneIn(backlogs ? 2 : 4);
         fillsLog = !oneIn(3);
         reference = new Reference(settings(PeerId.of(1)));
         sessions = new SessionChecks(this);
         if (hasBudget) {
             workloads.addAll(List.of(new BudgetWorkload(this), new LockWorkload(this)));
+        }
+        if (backlogs && !hasBudget && !oneIn(4)) {
+            workloads.add(new LockWorkload(this));
         }
         while (workloads.isEmpty()) {
             RECIPES.stream()
@@ -172,6 +175,9 @@ final class RecipeRun implements Workload {
         node.after(upToLeases(0.2), () -> {
             if (isLoaded() && node.isOpen()) {
                 node.probeRenewal();
+                if (oneIn(100)) {
+                    node.giveUpSession();
+                }
                 probeLater(node);
             }
         });

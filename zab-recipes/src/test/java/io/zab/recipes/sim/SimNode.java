@@ -13,6 +13,8 @@ import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
+import io.zab.recipes.internal.format.command.Records;
+import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.InstanceReporter;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -279,6 +281,24 @@ final class SimNode implements ProcessClient, RecipeHost {
     /** Renews without a session, to reach the moments after a start or a lapse too. */
     void probeRenewal() {
         host.renew(run.leaseNanos(), run.renewals.begin(this), cause -> {});
+    }
+
+    /** Faults alone seldom close or release the session of a process that still renews. */
+    void giveUpSession() {
+        locked(() -> {
+            long session = process.session().id();
+            if (session != 0) {
+                process.session().abandon("the simulator gave it up");
+                SessionCommand end = run.oneIn(2)
+                        ? new SessionCommand.Close(session)
+                        : new SessionCommand.ReleaseGone(id(), session);
+                propose(
+                        Records.encode(end),
+                        MountHost.Lane.CONTROL,
+                        process.settings().lease(),
+                        (result, failure) -> {});
+            }
+        });
     }
 
     private Outcome counted(Outcome outcome) {
