@@ -31,10 +31,11 @@ public final class Applier {
     /** Receives the effects of applied records. */
     public interface Sink {
         /** Applies a transaction to the state machine of {@code mount} and returns the result. */
-        byte[] transaction(int mount, Transaction transaction);
+        @Nullable
+        Object transaction(int mount, Transaction transaction);
 
         /** Reports the result of this process's own request {@code sequence}. */
-        void completed(long sequence, Zxid zxid, byte[] result);
+        void completed(long sequence, Zxid zxid, @Nullable Object result);
 
         /** A peer announced something in a no-op record. Announcements are not replicated state. */
         default void announced(PeerId peer, ByteBuffer payload) {}
@@ -107,7 +108,7 @@ public final class Applier {
             return;
         }
         PeerId proposer = PeerId.of(record.peer());
-        byte[] result = sink.transaction(
+        Object result = sink.transaction(
                 record.mount(), new Transaction(record.zxid(), proposer, leaderTime, record.payload()));
         completeIfOwn(record, result, sink);
     }
@@ -119,7 +120,7 @@ public final class Applier {
         }
     }
 
-    private void completeIfOwn(LogRecord record, byte[] result, Sink sink) {
+    private void completeIfOwn(LogRecord record, @Nullable Object result, Sink sink) {
         PeerEntry own = own();
         if (record.peer() == self.value() && own != null && own.boot().equals(boot)) {
             sink.completed(record.sequence(), record.zxid(), result);

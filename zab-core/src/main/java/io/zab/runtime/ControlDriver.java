@@ -22,12 +22,14 @@ import io.zab.protocol.control.MountVersion;
 import io.zab.protocol.control.Note;
 import io.zab.runtime.admission.LayoutGuard;
 import io.zab.runtime.admission.Permits;
+import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.LogThread;
 import io.zab.runtime.log.LogWork;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PermitKind;
 import io.zab.runtime.resize.EditPolicy;
 import io.zab.runtime.resize.ListFile;
 import io.zab.runtime.status.NodeScope;
@@ -83,6 +85,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
         settings.mounts().stream()
                 .filter(ControlSettings.Mounted::needsRequest)
                 .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
+        permits.reserve(reservedPermits());
         this.layouts = new LayoutGuard(config.self(), config.mounts(), scope.log());
         this.leases = new LeaseDriver(config, recovered);
         this.listFile = new ListFile(config.disk(), scope.log());
@@ -260,14 +263,12 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     /** If no permit is free, or the record is lost, it is proposed again a second later. */
-    private void propose(byte[] payload, Consumer<PendingProposal> kind) {
+    private void propose(byte[] payload, Consumer<PendingProposal<?>> kind) {
         Duration deadline = Duration.ofNanos(Control.REPEAT_NANOS);
-        PendingProposal proposal = new PendingProposal(payload, deadline, Nanos.until(deadline));
+        PendingProposal<?> proposal = PendingProposal.own(payload, deadline, Nanos.until(deadline));
         proposal.useLane(MountHost.Lane.URGENT);
         kind.accept(proposal);
-        if (permits.tryTakeControl(reservedPermits()) && !scope.mailbox().put(proposal)) {
-            permits.releaseControl(1);
-        }
+        RequestAdmission.admitOwn(proposal, PermitKind.RESERVED, permits, scope);
     }
 
     @Override

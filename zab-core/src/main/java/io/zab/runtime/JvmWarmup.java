@@ -86,7 +86,7 @@ final class JvmWarmup {
         }
         actors.values()
                 .forEach(actor ->
-                        actor.peer.submit(new PendingProposal(new byte[1], Duration.ofDays(1), Long.MAX_VALUE)));
+                        actor.peer.submit(PendingProposal.own(new byte[1], Duration.ofDays(1), Long.MAX_VALUE)));
         first.peer.transfer(new PendingTransfer(null, () -> {}, null));
         return awaitLeader(first) != null;
     }
@@ -173,6 +173,6 @@ final class JvmWarmup {
         }
 
         @Override
-        public void completed(long sequence, Zxid zxid, byte[] result) {}
+        public void completed(long sequence, Zxid zxid, @Nullable Object result) {}
     }
 }

@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,7 @@ final class Node implements ZabNode, DriverControl {
     @Override
     public CompletableFuture<Applied> propose(byte[] payload, Duration deadline) {
         Objects.requireNonNull(payload, "payload");
-        PendingProposal proposal = newProposal(payload, deadline);
+        PendingProposal<Applied> proposal = newProposal(payload, deadline, PendingProposal::untyped);
         if (!hasStateMachine) {
             return ZabFuture.failed(new NotAppliedException(
                     RequestExceptions.NOT_APPLIED + scope.board().nodeLabel()
@@ -135,25 +136,16 @@ final class Node implements ZabNode, DriverControl {
         return submit(proposal);
     }
 
-    PendingProposal newProposal(byte[] payload, Duration deadline) {
-        return new PendingProposal(payload, deadline, Nanos.until(deadline), stages);
+    <T extends @Nullable Object> PendingProposal<T> newProposal(
+            byte[] payload, Duration deadline, BiFunction<Zxid, @Nullable Object, T> outcome) {
+        return new PendingProposal<>(payload, deadline, Nanos.until(deadline), stages, outcome);
     }
 
-    CompletableFuture<Applied> submit(PendingProposal proposal) {
-        if (!metrics.hasListeners()) {
-            return admission.admitProposal(proposal);
+    <T extends @Nullable Object> CompletableFuture<T> submit(PendingProposal<T> proposal) {
+        if (metrics.hasListeners()) {
+            proposal.reportTo(metrics);
         }
-        proposal.reportTo(metrics);
-        CompletableFuture<Applied> future = admission.admitProposal(proposal);
-        if (future != proposal.future()) {
-            // It was rejected, so this stage runs at once.
-            var unused = future.whenComplete((none, rejection) -> {
-                if (!admission.isRetried(proposal, rejection)) {
-                    proposal.beforeDelivery(rejection);
-                }
-            });
-        }
-        return future;
+        return admission.admit(proposal, RequestExceptions.NOT_APPLIED);
     }
 
     void flush() {

@@ -214,12 +214,12 @@ final class NodeEffects implements Effects {
 
     @Override
     public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
-        inflight.assignSequence((PendingProposal) request, sequence);
+        inflight.assignSequence((PendingProposal<?>) request, sequence);
     }
 
     @Override
     public void settle(WriteRequest request, Outcome outcome) {
-        PendingProposal pending = (PendingProposal) request;
+        PendingProposal<?> pending = (PendingProposal<?>) request;
         long sequence = pending.sequence;
         if (outcome instanceof Outcome.Unknown unknown && unknown.cause() == Outcome.Cause.DEADLINE) {
             shedder.onExpired(System.nanoTime());

@@ -1,6 +1,5 @@
 package io.zab.runtime;
 
-import io.zab.Applied;
 import io.zab.AppliedCommand;
 import io.zab.MountHost;
 import io.zab.PeerId;
@@ -134,20 +133,10 @@ final class NodeMountHost implements MountHost {
 
     private <T extends @Nullable Object> CompletableFuture<T> submit(
             byte[] command, int since, Duration deadline, Lane lane, BiFunction<Zxid, @Nullable Object, T> outcome) {
-        PendingProposal proposal = node.newProposal(command, deadline);
+        PendingProposal<T> proposal = node.newProposal(command, deadline, outcome);
         proposal.target(id, Math.max(1, since));
         proposal.useLane(Objects.requireNonNull(lane, "lane"));
-        // Not thenApply, which would wrap failures in a CompletionException.
-        CompletableFuture<Applied> submitted = node.submit(proposal);
-        CompletableFuture<T> result = submitted.newIncompleteFuture();
-        var unused = submitted.whenComplete((applied, failure) -> {
-            if (failure == null) {
-                result.complete(outcome.apply(applied.zxid(), proposal.mountResult));
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
+        return node.submit(proposal);
     }
 
     @Override

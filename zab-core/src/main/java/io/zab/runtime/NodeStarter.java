@@ -303,8 +303,8 @@ public final class NodeStarter {
     private Requests requests() {
         Executor given = config.callbackExecutor();
         CallbackThread own = given == null ? new CallbackThread() : null;
-        var callbacks =
-                new Callbacks(own != null ? own : Objects.requireNonNull(given), config.listener(), permits, log);
+        var callbacks = new Callbacks(
+                own != null ? own : Objects.requireNonNull(given), config.listener(), permits::release, log);
         int proposalsMax = config.admission().requestsMax() + MountHost.CONTROL_PERMITS + driver.reservedPermits();
         var exceptions = new RequestExceptions(board, permits, payloadLimit::forProposals);
         return new Requests(permits, new InflightProposals(proposalsMax), new OpenReads(), own, callbacks, exceptions);

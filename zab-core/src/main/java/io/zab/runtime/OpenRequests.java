@@ -30,7 +30,7 @@ final class OpenRequests {
 
     /** Registers the input if it is a request. */
     void register(Input input) {
-        if (input instanceof PendingProposal request) {
+        if (input instanceof PendingProposal<?> request) {
             inflight.add(request);
         } else if (input instanceof PendingTransfer transfer) {
             effects.registerTransfer(transfer);
@@ -49,14 +49,14 @@ final class OpenRequests {
      */
     void settleAtShutdown(List<Input> late) {
         for (Input input : late) {
-            if (input instanceof PendingProposal request) {
+            if (input instanceof PendingProposal<?> request) {
                 effects.settle(request, NOT_APPLIED);
             } else {
                 register(input);
             }
         }
-        List<PendingProposal> rest = inflight.drain();
-        for (PendingProposal request : rest) {
+        List<PendingProposal<?>> rest = inflight.drain();
+        for (PendingProposal<?> request : rest) {
             effects.settle(request, request.sequence == 0 ? NOT_APPLIED : UNKNOWN);
         }
         // No no-op record will consume their sequences now.

@@ -82,7 +82,7 @@ final class ProtocolThread implements Runnable {
         if (control.setStanding(standing)) {
             peer.setOutOfService(standing.isOutOfService());
             effects.reviewReads();
-            mounts.onStanding(standing, effects);
+            mounts.onStanding(standing);
         }
         control.tick(status.withoutStanding(), now);
         // Register all requests first, so that they are still settled if the peer throws on an earlier input.
@@ -90,7 +90,7 @@ final class ProtocolThread implements Runnable {
             requests.register(input);
         }
         for (Input input : inputs) {
-            if (input instanceof PendingProposal request) {
+            if (input instanceof PendingProposal<?> request) {
                 mounts.submit(request, peer);
             } else if (input instanceof NodeEffects.FirstWrite first) {
                 effects.onFirstWrite(first, peer.status().epoch());

@@ -35,8 +35,8 @@ class ApplierTest implements Applier.Sink {
     }
 
     @Override
-    public void completed(long sequence, Zxid zxid, byte[] result) {
-        completed.add(sequence + "@" + zxid + "=" + new String(result, StandardCharsets.UTF_8));
+    public void completed(long sequence, Zxid zxid, Object result) {
+        completed.add(sequence + "@" + zxid + "=" + new String((byte[]) result, StandardCharsets.UTF_8));
     }
 
     private void apply(RequestBlock block) {

@@ -303,7 +303,7 @@ final class LocalCluster {
         }
 
         @Override
-        public void completed(long sequence, Zxid zxid, byte[] result) {
+        public void completed(long sequence, Zxid zxid, Object result) {
             requests.get(sequence).result = zxid;
         }
 

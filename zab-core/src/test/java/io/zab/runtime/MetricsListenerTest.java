@@ -3,6 +3,7 @@ package io.zab.runtime;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Applied;
 import io.zab.MetricsListener;
 import io.zab.PeerId;
 import io.zab.Reason;
@@ -91,7 +92,7 @@ class MetricsListenerTest {
         NodeMetrics events = new NodeLog("twice", PeerId.of(1)).metrics();
         Recorder recorder = new Recorder();
         events.add(recorder);
-        PendingProposal proposal = new PendingProposal(bytes("x"), Duration.ofSeconds(1), 0);
+        PendingProposal<Applied> proposal = PendingProposal.own(bytes("x"), Duration.ofSeconds(1), 0);
         proposal.reportTo(events);
 
         proposal.deliver();

@@ -26,9 +26,9 @@ public final class DelayedProposals {
     private final @Nullable ApplyPace[] paces = new ApplyPace[ApplyCosts.LIBRARY_SLOT + 1];
 
     private final Runnable onDelayed;
-    private final ArrayDeque<PendingProposal> delayed = new ArrayDeque<>();
+    private final ArrayDeque<PendingProposal<?>> delayed = new ArrayDeque<>();
     /** What the peer has received while a limit applied, from the oldest proposal without an outcome. */
-    private final ArrayDeque<PendingProposal> running = new ArrayDeque<>();
+    private final ArrayDeque<PendingProposal<?>> running = new ArrayDeque<>();
 
     private long runningBytes;
 
@@ -49,7 +49,7 @@ public final class DelayedProposals {
     }
 
     /** Returns whether the peer may have the proposal now. Otherwise {@link #release} passes it on later. */
-    public boolean admit(PendingProposal proposal) {
+    public boolean admit(PendingProposal<?> proposal) {
         forgetDecided();
         if (proposal.isUrgent() || (delayed.isEmpty() && tryStart(proposal))) {
             return true;
@@ -60,7 +60,7 @@ public final class DelayedProposals {
     }
 
     /** Passes on the proposals for which there is capacity now. */
-    public void release(Consumer<PendingProposal> peer) {
+    public void release(Consumer<PendingProposal<?>> peer) {
         forgetDecided();
         while (!delayed.isEmpty() && tryStart(delayed.getFirst())) {
             peer.accept(delayed.removeFirst());
@@ -70,14 +70,14 @@ public final class DelayedProposals {
     private void forgetDecided() {
         int before = running.size();
         while (!running.isEmpty() && running.getFirst().isDecided()) {
-            PendingProposal decided = running.removeFirst();
+            PendingProposal<?> decided = running.removeFirst();
             runningBytes -= decided.size();
             paceOf(decided).onCompleted();
         }
         throttle.onCompleted(before - running.size(), running.size());
     }
 
-    private ApplyPace paceOf(PendingProposal proposal) {
+    private ApplyPace paceOf(PendingProposal<?> proposal) {
         int slot = ApplyCosts.slotOf(proposal.mount());
         ApplyPace pace = paces[slot];
         if (pace == null) {
@@ -87,7 +87,7 @@ public final class DelayedProposals {
         return pace;
     }
 
-    private boolean tryStart(PendingProposal proposal) {
+    private boolean tryStart(PendingProposal<?> proposal) {
         int count = running.size();
         boolean paced = mayHaveSessions.getAsBoolean();
         if (saturated.getAsBoolean()) {
@@ -109,12 +109,12 @@ public final class DelayedProposals {
     }
 
     /** Passes on every proposal, so that a graceful shutdown waits for them. */
-    public void releaseAll(Consumer<PendingProposal> peer) {
+    public void releaseAll(Consumer<PendingProposal<?>> peer) {
         delayed.forEach(peer);
         delayed.clear();
     }
 
-    public void removeIf(Predicate<PendingProposal> expired) {
+    public void removeIf(Predicate<PendingProposal<?>> expired) {
         delayed.removeIf(expired);
     }
 

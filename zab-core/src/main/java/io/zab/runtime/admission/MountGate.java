@@ -23,7 +23,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Holds proposals back until {@link Control} and {@link DelayedProposals} let them pass, and fails those that
@@ -33,19 +35,17 @@ public final class MountGate {
     private static final long EXPIRY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Outcome EXPIRED = new Outcome.NotApplied(Outcome.Cause.DEADLINE);
 
-    private record Refused(PendingProposal proposal, String reason) {}
-
     private final Control control;
     private final LayoutGuard layouts;
     private final StatusBoard board;
     /** By mount, in submission order. A held proposal also holds back the later ones of its mount. */
-    private final Map<Integer, ArrayDeque<PendingProposal>> held = new TreeMap<>();
+    private final Map<Integer, ArrayDeque<PendingProposal<?>>> held = new TreeMap<>();
 
     /** In submission order across all mounts, so that this wait reorders nothing. */
-    private final ArrayDeque<PendingProposal> awaitingLayouts = new ArrayDeque<>();
+    private final ArrayDeque<PendingProposal<?>> awaitingLayouts = new ArrayDeque<>();
 
-    /** The proposals of this round that no quorum could decode. */
-    private final ArrayDeque<Refused> refused = new ArrayDeque<>();
+    /** The proposals of this round that have failed at any stage. */
+    private final ArrayDeque<PendingProposal<?>> refused = new ArrayDeque<>();
 
     private final DelayedProposals delayed;
     private Standing standing = Standing.UNCHECKED;
@@ -97,23 +97,20 @@ public final class MountGate {
         return false;
     }
 
-    /** Fails the held proposals of a node that goes out of service. */
-    public void onStanding(Standing next, Effects effects) {
+    /** Fails the proposals of a node that goes out of service, except the delayed ones, which have passed all checks. */
+    public void onStanding(Standing next) {
         standing = next;
         if (next.isOutOfService()) {
             String reason =
                     RequestExceptions.NOT_APPLIED + board.nodeLabel() + " " + next.describe() + ". Use another node";
-            Stream<PendingProposal> waiting = held.values().stream().flatMap(ArrayDeque::stream);
-            Stream.concat(awaitingLayouts.stream(), waiting).forEach(proposal -> {
-                proposal.fail(() -> new NotAppliedException(reason));
-                effects.settle(proposal, EXPIRED);
-            });
-            awaitingLayouts.clear();
+            Predicate<PendingProposal<?>> refusal = proposal -> refuse(proposal, () -> new NotAppliedException(reason));
+            awaitingLayouts.removeIf(refusal);
+            held.values().forEach(queue -> queue.removeIf(refusal));
             held.clear();
         }
     }
 
-    public void submit(PendingProposal proposal, Peer peer) {
+    public void submit(PendingProposal<?> proposal, Peer peer) {
         if (proposal.isAnnouncement()
                 || ((held.isEmpty() || !held.containsKey(proposal.mount())) && isActive(proposal))) {
             pass(proposal, peer);
@@ -122,7 +119,7 @@ public final class MountGate {
         }
     }
 
-    private void pass(PendingProposal proposal, Peer peer) {
+    private void pass(PendingProposal<?> proposal, Peer peer) {
         boolean behindOthers = !awaitingLayouts.isEmpty() && !proposal.isAnnouncement() && !proposal.isUrgent();
         if (behindOthers || awaitsLayouts(proposal)) {
             awaitingLayouts.add(proposal);
@@ -131,19 +128,19 @@ public final class MountGate {
         }
     }
 
-    private void submitIfReadable(PendingProposal proposal, Peer peer) {
+    private void submitIfReadable(PendingProposal<?> proposal, Peer peer) {
         String refusal = layouts.allAgree()
                 ? null
                 : layouts.refusal(
                         proposal.mount(), proposal.payload(), board.peer().members());
         if (refusal != null) {
-            refused.add(new Refused(proposal, RequestExceptions.NOT_APPLIED + refusal));
+            refuse(proposal, () -> new NotAppliedException(RequestExceptions.NOT_APPLIED + refusal));
         } else if (proposal.isAnnouncement() || delayed.admit(proposal)) {
             peer.submit(proposal);
         }
     }
 
-    /** Begins the peer's graceful shutdown, which waits only for the proposals that it has. */
+    /** Begins the peer's graceful shutdown, which waits only for the proposals that it has. Those of an inactive version stay. */
     public void leave(Peer peer) {
         while (!awaitingLayouts.isEmpty()) {
             submitIfReadable(awaitingLayouts.removeFirst(), peer);
@@ -161,7 +158,7 @@ public final class MountGate {
      * The layouts arrive with the links. A command that is proposed at a start could otherwise escape its check, and one that is
      * proposed without a leader could be refused for voters that are about to return with a new release.
      */
-    private boolean awaitsLayouts(PendingProposal proposal) {
+    private boolean awaitsLayouts(PendingProposal<?> proposal) {
         if ((hasJoined && layouts.allAgree()) || !layouts.guards(proposal.mount())) {
             return false;
         }
@@ -172,7 +169,7 @@ public final class MountGate {
                         && layouts.isUndecided(proposal.mount(), proposal.payload(), status.members()));
     }
 
-    private boolean isActive(PendingProposal proposal) {
+    private boolean isActive(PendingProposal<?> proposal) {
         if (standing == Standing.UNCHECKED) {
             return false;
         }
@@ -182,12 +179,11 @@ public final class MountGate {
         return proposal.since() == 0 || control.activeVersion(proposal.mount()) >= proposal.since();
     }
 
-    private void refuseUnnamedWrites(Effects effects) {
+    private void refuseUnnamedWrites() {
         String refusal = held.containsKey(0) && !control.offerWrite() ? control.writeRefusal() : null;
         if (refusal != null) {
-            for (PendingProposal proposal : Objects.requireNonNull(held.remove(0))) {
-                proposal.fail(() -> new MissingStateMachineException(RequestExceptions.NOT_APPLIED + refusal));
-                effects.settle(proposal, EXPIRED);
+            for (PendingProposal<?> proposal : Objects.requireNonNull(held.remove(0))) {
+                refuse(proposal, () -> new MissingStateMachineException(RequestExceptions.NOT_APPLIED + refusal));
             }
         }
     }
@@ -200,13 +196,11 @@ public final class MountGate {
             joinedAtNanos = now;
         }
         if (!isIdle()) {
-            refuseUnnamedWrites(effects);
-            releaseHeld(peer, effects, now);
+            refuseUnnamedWrites();
+            releaseHeld(peer, now);
         }
         while (!refused.isEmpty()) {
-            Refused next = refused.removeFirst();
-            next.proposal().fail(() -> new NotAppliedException(next.reason()));
-            effects.settle(next.proposal(), EXPIRED);
+            effects.settle(refused.removeFirst(), EXPIRED);
         }
     }
 
@@ -215,24 +209,22 @@ public final class MountGate {
         return held.isEmpty() && awaitingLayouts.isEmpty() && !isDelaying();
     }
 
-    private void releaseHeld(Peer peer, Effects effects, long now) {
+    private void releaseHeld(Peer peer, long now) {
         boolean checkDeadlines = now - expiredAtNanos >= EXPIRY_CHECK_NANOS;
         if (checkDeadlines) {
             expiredAtNanos = now;
-            delayed.removeIf(proposal -> now - proposal.deadlineNanos() >= 0
-                    && expire(proposal, "the node is saturated, and earlier proposals were still waiting", effects));
-            awaitingLayouts.removeIf(proposal -> now - proposal.deadlineNanos() >= 0
-                    && expire(proposal, "some voters have not confirmed which commands they can read", effects));
+            delayed.removeIf(expiry(now, any -> "the node is saturated, and earlier proposals were still waiting"));
+            awaitingLayouts.removeIf(expiry(now, any -> "some voters have not confirmed which commands they can read"));
         }
         while (!awaitingLayouts.isEmpty() && !awaitsLayouts(awaitingLayouts.getFirst())) {
             submitIfReadable(awaitingLayouts.removeFirst(), peer);
         }
-        for (ArrayDeque<PendingProposal> queue : held.values()) {
+        for (ArrayDeque<PendingProposal<?>> queue : held.values()) {
             if (checkDeadlines) {
-                queue.removeIf(proposal -> refuseIfHeldBack(proposal, effects));
+                queue.removeIf(this::refuseIfHeldBack);
                 int needed =
                         queue.stream().mapToInt(PendingProposal::since).max().orElse(1);
-                queue.removeIf(proposal -> expireIfLate(proposal, needed, effects, now));
+                queue.removeIf(expiry(now, proposal -> describeMissing(proposal, needed)));
             }
             while (!queue.isEmpty() && isActive(queue.getFirst())) {
                 pass(queue.removeFirst(), peer);
@@ -245,32 +237,37 @@ public final class MountGate {
     }
 
     /** A hold may last for days, and a waiting proposal would delay those that the active version can apply. */
-    private boolean refuseIfHeldBack(PendingProposal proposal, Effects effects) {
+    private boolean refuseIfHeldBack(PendingProposal<?> proposal) {
         String hold = standing == Standing.UNCHECKED ? null : control.describeHold(proposal.mount());
         if (hold == null || control.activeVersion(proposal.mount()) == 0 || isActive(proposal)) {
             return false;
         }
-        proposal.fail(() -> new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
-        effects.settle(proposal, EXPIRED);
-        return true;
+        return refuse(proposal, () -> new NotAppliedException(RequestExceptions.NOT_APPLIED + hold));
     }
 
-    private boolean expireIfLate(PendingProposal proposal, int neededByQueue, Effects effects, long now) {
-        if (now - proposal.deadlineNanos() < 0) {
-            return false;
-        }
-        String obstacle = proposal.mount() == 0
+    private String describeMissing(PendingProposal<?> proposal, int neededByQueue) {
+        return proposal.mount() == 0
                 ? "the voters have not confirmed that they run this state machine"
                 : control.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());
-        return expire(proposal, obstacle, effects);
     }
 
-    private boolean expire(PendingProposal proposal, String obstacle, Effects effects) {
+    private Predicate<PendingProposal<?>> expiry(long now, Function<PendingProposal<?>, String> obstacle) {
+        return proposal -> now - proposal.deadlineNanos() >= 0 && expire(proposal, obstacle.apply(proposal));
+    }
+
+    private boolean expire(PendingProposal<?> proposal, String obstacle) {
         String notReady = board.notReadyReason();
         String reason = notReady != null ? board.nodeLabel() + " is not ready: " + notReady : obstacle;
-        proposal.fail(() -> new DeadlinePassedException(RequestExceptions.NOT_APPLIED + "the deadline of "
-                + Nanos.millis(proposal.deadline()) + " ms passed; " + reason + ". It is safe to retry"));
-        effects.settle(proposal, EXPIRED);
+        return refuse(
+                proposal,
+                () -> new DeadlinePassedException(RequestExceptions.NOT_APPLIED + "the deadline of "
+                        + Nanos.millis(proposal.deadline()) + " ms passed; " + reason + ". It is safe to retry"));
+    }
+
+    /** Returns true, so that a stage's {@code removeIf} drops the proposal. */
+    private boolean refuse(PendingProposal<?> proposal, Supplier<? extends Throwable> failure) {
+        proposal.fail(failure);
+        refused.add(proposal);
         return true;
     }
 }

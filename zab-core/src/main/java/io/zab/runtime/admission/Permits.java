@@ -2,8 +2,11 @@ package io.zab.runtime.admission;
 
 import io.zab.MountHost;
 import io.zab.Timeouts;
+import io.zab.runtime.request.PendingOperation;
+import io.zab.runtime.request.PermitKind;
 import io.zab.runtime.support.OutstandingRequests;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -18,6 +21,9 @@ import java.util.function.LongSupplier;
  * their deadline and would starve the only kind of request that still works.
  */
 public final class Permits implements OutstandingRequests {
+    /** The control permits that the priority lane leaves free, for releases and for the upkeep of sessions. */
+    private static final int CONTROL_PERMITS_KEPT = MountHost.CONTROL_PERMITS * 5 / 8;
+
     private final int requestsMax;
     private volatile long bytesMax;
     private final AtomicInteger requests = new AtomicInteger();
@@ -39,6 +45,7 @@ public final class Permits implements OutstandingRequests {
     private final Condition capacityAvailable = lock.newCondition();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean closed;
+    private volatile int reserved;
     private volatile long bypassedUntil;
 
     public Permits(int requestsMax, long bytesMax) {
@@ -62,32 +69,45 @@ public final class Permits implements OutstandingRequests {
         }
     }
 
-    /** Takes a permit for a caller that can wait, unless the throttle withholds it. */
-    public boolean tryTake(int size, boolean local) {
-        return !isWithheld(local) && tryTakeUnthrottled(size, local);
+    /** Adds this many control permits, which only {@link PermitKind#RESERVED} may take. */
+    public void reserve(int count) {
+        reserved = count;
     }
 
-    /** Takes a permit for a write whose caller cannot wait. The throttle withholds it only while a backlog stands. */
-    public boolean tryTakeWrite(int size) {
+    /** Takes a permit if one is free now. */
+    public boolean take(PermitKind kind, int size) {
+        return switch (kind) {
+            case THROTTLED -> !isWithheld(false) && tryTakeUnthrottled(size, false);
+            case WRITE -> tryTakeWrite(size);
+            case BYPASSING -> {
+                if (throttle.isActive()) {
+                    bypassedUntil = clock.getAsLong() + withholdNanosMax;
+                }
+                yield tryTakeUnthrottled(size, false);
+            }
+            case UNTHROTTLED, LOCAL_READ -> tryTakeUnthrottled(size, kind == PermitKind.LOCAL_READ);
+            case PRIORITY -> tryTakePriority(size);
+            case CONTROL -> tryTakeControl(MountHost.CONTROL_PERMITS);
+            case BORROWED -> tryTakeControl(MountHost.CONTROL_PERMITS - CONTROL_PERMITS_KEPT);
+            case RESERVED -> tryTakeControl(MountHost.CONTROL_PERMITS + reserved);
+        };
+    }
+
+    private boolean tryTakeWrite(int size) {
         backlog.onWrite(ordinary(), ordinaryBytes());
-        boolean stands = backlog.stands();
-        if (!stands) {
-            onBypass();
-        }
-        boolean taken = stands ? tryTake(size, false) : tryTakeUnthrottled(size, false);
+        boolean taken = take(backlog.stands() ? PermitKind.THROTTLED : PermitKind.BYPASSING, size);
         if (!taken) {
             backlog.onRefused();
         }
         return taken;
     }
 
-    /** Returns whether {@link #tryTakeWrite} applies the lower limit. */
+    /** Returns whether {@link PermitKind#WRITE} obeys the lower limit. */
     boolean hasStandingBacklog() {
         return backlog.stands() && isThrottled();
     }
 
-    /** Like {@link #tryTake}, up to the full limit. */
-    boolean tryTakePriority(int size) {
+    private boolean tryTakePriority(int size) {
         boolean taken = tryTakeUnthrottled(size, false);
         if (taken) {
             priority.incrementAndGet();
@@ -96,21 +116,7 @@ public final class Permits implements OutstandingRequests {
         return taken;
     }
 
-    @Override
-    public void endPriority(int size) {
-        priority.decrementAndGet();
-        priorityBytes.addAndGet(-size);
-    }
-
-    /** Notes a caller that ignores the throttle. Callers of {@link #isAvailable} would starve if they yielded to it. */
-    void onBypass() {
-        if (throttle.isActive()) {
-            bypassedUntil = clock.getAsLong() + withholdNanosMax;
-        }
-    }
-
-    /** Takes a permit if the configured limit allows it. */
-    boolean tryTakeUnthrottled(int size, boolean local) {
+    private boolean tryTakeUnthrottled(int size, boolean local) {
         if (tryAcquire(size, local)) {
             return true;
         }
@@ -127,19 +133,8 @@ public final class Permits implements OutstandingRequests {
         return !withheld && requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
     }
 
-    /**
-     * Takes a permit of the control lane, which no other request can use up.
-     *
-     * @param reserve how far this caller may exceed {@link MountHost#CONTROL_PERMITS}; negative to stay below it
-     */
-    public boolean tryTakeControl(int reserve) {
-        int limit = MountHost.CONTROL_PERMITS + reserve;
+    private boolean tryTakeControl(int limit) {
         return control.getAndUpdate(taken -> taken < limit ? taken + 1 : taken) < limit;
-    }
-
-    @Override
-    public void releaseControl(int count) {
-        control.addAndGet(-count);
     }
 
     /** Notes an operation that a long queue would harm; see {@link Throttle}. */
@@ -187,10 +182,7 @@ public final class Permits implements OutstandingRequests {
      *
      * @return false on timeout or if the node has closed
      */
-    boolean take(int size, boolean local, long untilNanos) throws InterruptedException {
-        if (tryTake(size, local)) {
-            return true;
-        }
+    boolean await(int size, boolean local, long untilNanos) throws InterruptedException {
         long began = System.nanoTime();
         long withholdUntil = began + Math.min((untilNanos - began) / 2, withholdNanosMax);
         lock.lockInterruptibly();
@@ -216,7 +208,30 @@ public final class Permits implements OutstandingRequests {
         }
     }
 
-    @Override
+    public void release(List<PendingOperation<?>> holders) {
+        int count = 0;
+        int local = 0;
+        long size = 0;
+        for (PendingOperation<?> holder : holders) {
+            switch (holder.permit()) {
+                case CONTROL, BORROWED, RESERVED -> control.decrementAndGet();
+                case LOCAL_READ -> local++;
+                default -> {
+                    count++;
+                    size += holder.size();
+                }
+            }
+            if (holder.permit() == PermitKind.PRIORITY) {
+                priority.decrementAndGet();
+                priorityBytes.addAndGet(-holder.size());
+            }
+        }
+        if (count + local > 0) {
+            release(count, size, local);
+        }
+    }
+
+    /** Releases {@code count} ordinary permits of {@code size} bytes in total, and those of {@code local} local reads. */
     public void release(int count, long size, int local) {
         int outstanding = requests.addAndGet(-count);
         localReads.addAndGet(-local);

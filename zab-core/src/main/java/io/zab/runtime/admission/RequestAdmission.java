@@ -1,6 +1,5 @@
 package io.zab.runtime.admission;
 
-import io.zab.Applied;
 import io.zab.MountHost;
 import io.zab.MountHost.Lane;
 import io.zab.OverloadedException;
@@ -10,12 +9,14 @@ import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.log.DiskSpace;
 import io.zab.runtime.request.PendingOperation;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PermitKind;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.DiskMeasurement;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.RuntimeMark;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestAdmission {
     private static final int PRIORITY_BYTES_MAX = 4096;
-    /** The control permits that the priority lane leaves free, for releases and for the upkeep of sessions. */
-    private static final int CONTROL_PERMITS_KEPT = MountHost.CONTROL_PERMITS * 5 / 8;
 
     private static final String LOWER_LIMIT = ", but less while writers keep the node saturated";
 
@@ -70,25 +69,8 @@ public final class RequestAdmission {
         closed = true;
     }
 
-    /** Returns whether a mount retries after this rejection, because the node is set to wait for capacity. */
-    public boolean isRetried(PendingOperation<?> operation, @Nullable Throwable rejection) {
-        return waitForRoom && operation.lane() == Lane.PRIORITY && rejection instanceof OverloadedException;
-    }
-
     private boolean isClosed() {
         return closed || scope.stop().get() != null;
-    }
-
-    /** Admits a proposal, or returns a failed future. */
-    public CompletableFuture<Applied> admitProposal(PendingProposal proposal) {
-        if (proposal.size() > payloadBytesMax.getAsInt()) {
-            return failed(exceptions.tooLarge(proposal.size()));
-        }
-        DiskMeasurement free = space.latest();
-        if (free.low() && proposal.lane() != Lane.CONTROL) {
-            return failed(exceptions.storageLow(free.usableBytes(), space.reserveBytes(), space.resumeBytes()));
-        }
-        return admit(proposal, RequestExceptions.NOT_APPLIED);
     }
 
     /**
@@ -98,118 +80,116 @@ public final class RequestAdmission {
      */
     public <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admit(
             A operation, String prefix) {
-        if (isClosed()) {
-            return failed(exceptions.closed(prefix, scope.stop().describeFailure()));
-        }
-        ZabException suspended = exceptions.suspended(prefix);
-        if (suspended != null) {
-            return failed(suspended);
-        }
-        if (operation.deadline().isZero() || operation.deadline().isNegative()) {
-            return failed(exceptions.deadlineBeforeStart(prefix, operation.deadline()));
-        }
-        if (operation.lane() == Lane.CONTROL) {
-            permits.onUrgent();
-            return admitControl(operation, prefix);
-        }
-        if (operation.lane() == Lane.PRIORITY && operation.size() <= PRIORITY_BYTES_MAX) {
-            permits.onUrgent();
-            return admitPriority(operation, prefix);
-        }
-        String tooSlow =
-                operation instanceof PendingProposal ? shedder.check(operation.deadline(), System.nanoTime()) : null;
-        if (tooSlow != null) {
-            return failed(new OverloadedException(
-                    RequestExceptions.NOT_APPLIED + tooSlow + ". Back off and retry, or use a longer deadline"));
-        }
         ZabException refusal = takePermit(operation, prefix);
-        if (refusal != null) {
-            return failed(refusal);
-        }
-        if (operation.lane() == Lane.PRIORITY) {
-            operation.useLane(Lane.DIRECT); // It was too large for a permit of the priority lane.
-        }
-        return enqueue(operation, prefix);
-    }
-
-    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitPriority(
-            A operation, String prefix) {
-        if (!permits.tryTakePriority(operation.size())) {
-            if (!permits.tryTakeControl(-CONTROL_PERMITS_KEPT)) {
-                return failed(exceptions.overloaded(prefix, false, ""));
-            }
-            operation.useLane(Lane.CONTROL); // The lane decides which kind of permit is released.
-        }
-        return enqueue(operation, prefix);
-    }
-
-    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
-            A operation, String prefix) {
-        if (!permits.tryTakeControl(0)) {
-            return failed(new OverloadedException(prefix + "all " + MountHost.CONTROL_PERMITS
-                    + " permits of the control lane are in use. Retry when some operations have completed"));
-        }
-        return enqueue(operation, prefix);
-    }
-
-    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> enqueue(
-            A operation, String prefix) {
-        boolean queued = operation.lane() == Lane.BUFFERED
-                ? scope.mailbox().putWithoutWaking(operation)
-                : scope.mailbox().put(operation);
-        if (queued) {
+        if (refusal == null && enqueue(operation, permits, scope)) {
             return operation.future();
         }
-        if (operation.lane() == Lane.CONTROL) {
-            permits.releaseControl(1);
-        } else {
-            if (operation.lane() == Lane.PRIORITY) {
-                permits.endPriority(operation.size());
-            }
-            permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
+        refusal = refusal != null
+                ? refusal
+                : exceptions.closed(prefix, scope.stop().describeFailure());
+        boolean retriedByMount =
+                waitForRoom && operation.lane() == Lane.PRIORITY && refusal instanceof OverloadedException;
+        if (operation instanceof PendingProposal<?> proposal && !retriedByMount) {
+            proposal.beforeDelivery(refusal);
         }
-        return failed(exceptions.closed(prefix, scope.stop().describeFailure()));
+        return ZabFuture.failed(refusal);
     }
 
     /** Returns null once a permit is taken, or the exception to fail with. */
     private @Nullable ZabException takePermit(PendingOperation<?> operation, String prefix) {
-        if (!waitForRoom && !rejectEarly && operation instanceof PendingProposal && operation.lane() != Lane.BUFFERED) {
-            if (permits.tryTakeWrite(operation.size())) {
-                return null;
-            }
-            RuntimeMark.REJECTED_AS_OVERLOADED.hit();
-            return exceptions.overloaded(prefix, false, permits.hasStandingBacklog() ? LOWER_LIMIT : "");
+        DiskMeasurement free = space.latest();
+        boolean control = operation.lane() == Lane.CONTROL || operation.isUrgent();
+        if (operation.size() > payloadBytesMax.getAsInt()) {
+            return exceptions.tooLarge(operation.size());
+        } else if (free.low() && operation instanceof PendingProposal && !control) {
+            return exceptions.storageLow(free.usableBytes(), space.reserveBytes(), space.resumeBytes());
+        } else if (isClosed()) {
+            return exceptions.closed(prefix, scope.stop().describeFailure());
+        }
+        ZabException suspended = exceptions.suspended(prefix);
+        if (suspended != null) {
+            return suspended;
+        } else if (operation.deadline().isZero() || operation.deadline().isNegative()) {
+            return exceptions.deadlineBeforeStart(prefix, operation.deadline());
         }
         // The apply thread and callbacks release the permits, so they must not wait for one.
-        if (!waitForRoom
-                || operation.lane() == Lane.DIRECT
-                || operation.lane() == Lane.PRIORITY
-                || operation.lane() == Lane.BUFFERED
-                || onApplicationThread.getAsBoolean()) {
-            if (rejectEarly && permits.isWithheld(operation.isLocal())) {
-                RuntimeMark.REJECTED_AS_OVERLOADED.hit();
-                return exceptions.overloaded(prefix, false, LOWER_LIMIT);
-            }
-            if (!rejectEarly && operation.lane() != Lane.BUFFERED && !operation.isLocal()) {
-                permits.onBypass();
-            }
-            if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {
-                return null;
-            }
-            RuntimeMark.REJECTED_AS_OVERLOADED.hit();
-            return exceptions.overloaded(prefix, operation.isLocal(), "");
+        boolean waits = waitForRoom
+                && (operation.lane() == Lane.DEFAULT || operation.lane() == Lane.DIRECT_WAITING)
+                && !onApplicationThread.getAsBoolean();
+        operation.hold(kindOf(operation, waitForRoom, rejectEarly || waits));
+        boolean urgent = control || operation.permit() == PermitKind.PRIORITY;
+        return urgent ? takeUrgent(operation, prefix) : takeOrdinary(operation, waits, prefix);
+    }
+
+    /** Admits a record of the node itself, also while it closes or is out of service. Returns false if it cannot. */
+    public static boolean admitOwn(PendingProposal<?> proposal, PermitKind kind, Permits permits, NodeScope scope) {
+        proposal.hold(kind);
+        return permits.take(kind, proposal.size()) && enqueue(proposal, permits, scope);
+    }
+
+    /** A request is {@code throttled} if its caller waits for capacity, or the node rejects early. */
+    static PermitKind kindOf(PendingOperation<?> operation, boolean waitForRoom, boolean throttled) {
+        if (operation.lane() == Lane.CONTROL || operation.isUrgent()) {
+            return PermitKind.CONTROL;
+        } else if (operation.lane() == Lane.PRIORITY && operation.size() <= PRIORITY_BYTES_MAX) {
+            return PermitKind.PRIORITY;
+        } else if (operation.isLocal()) {
+            return PermitKind.LOCAL_READ;
+        } else if (throttled) {
+            return PermitKind.THROTTLED;
+        } else if (operation.lane() == Lane.BUFFERED) {
+            return PermitKind.UNTHROTTLED;
         }
-        if (permits.tryTake(operation.size(), operation.isLocal())) {
+        return operation instanceof PendingProposal && !waitForRoom ? PermitKind.WRITE : PermitKind.BYPASSING;
+    }
+
+    private static <A extends PendingOperation<?> & Input> boolean enqueue(
+            A operation, Permits permits, NodeScope scope) {
+        boolean queued = operation.lane() == Lane.BUFFERED
+                ? scope.mailbox().putWithoutWaking(operation)
+                : scope.mailbox().put(operation);
+        if (!queued) {
+            permits.release(List.of(operation));
+        }
+        return queued;
+    }
+
+    private @Nullable ZabException takeUrgent(PendingOperation<?> operation, String prefix) {
+        permits.onUrgent();
+        if (permits.take(operation.permit(), operation.size())) {
             return null;
+        } else if (operation.permit() == PermitKind.CONTROL) {
+            return new OverloadedException(prefix + "all " + MountHost.CONTROL_PERMITS
+                    + " permits of the control lane are in use. Retry when some operations have completed");
+        }
+        operation.hold(PermitKind.BORROWED);
+        return permits.take(PermitKind.BORROWED, operation.size()) ? null : exceptions.overloaded(prefix, false, "");
+    }
+
+    private @Nullable ZabException takeOrdinary(PendingOperation<?> operation, boolean waits, String prefix) {
+        String tooSlow =
+                operation instanceof PendingProposal ? shedder.check(operation.deadline(), System.nanoTime()) : null;
+        if (tooSlow != null) {
+            return new OverloadedException(prefix + tooSlow + ". Back off and retry, or use a longer deadline");
+        }
+        PermitKind kind = operation.permit();
+        if (permits.take(kind, operation.size())) {
+            return null;
+        } else if (!waits) {
+            RuntimeMark.REJECTED_AS_OVERLOADED.hit();
+            boolean lowered = kind == PermitKind.WRITE
+                    ? permits.hasStandingBacklog()
+                    : kind == PermitKind.THROTTLED && permits.isThrottled();
+            return exceptions.overloaded(prefix, operation.isLocal(), lowered ? LOWER_LIMIT : "");
         }
         RuntimeMark.WAITED_FOR_CAPACITY.hit();
         try {
-            if (Blocking.await(() -> permits.take(operation.size(), operation.isLocal(), operation.deadlineNanos()))) {
+            if (Blocking.await(() -> permits.await(operation.size(), operation.isLocal(), operation.deadlineNanos()))) {
                 return null;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            if (permits.tryTakeUnthrottled(operation.size(), operation.isLocal())) {
+            if (permits.take(operation.isLocal() ? kind : PermitKind.UNTHROTTLED, operation.size())) {
                 return null;
             }
             return exceptions.overloaded(
@@ -222,9 +202,5 @@ public final class RequestAdmission {
                         operation.isLocal(),
                         "; no capacity became free within the deadline of " + Nanos.millis(operation.deadline())
                                 + " ms");
-    }
-
-    private static <T extends @Nullable Object> CompletableFuture<T> failed(ZabException cause) {
-        return ZabFuture.failed(cause);
     }
 }

@@ -40,8 +40,6 @@ public final class ApplyThread implements Runnable {
     /** The recipes' transactions wake waiting callers. They are short, and run no code of the application. */
     private static final int RECIPES_MOUNT = 256;
 
-    private static final byte[] NO_RESULT = {};
-
     /** Receives the records that decide when a mount becomes active. */
     public interface Announcements {
         default void onAnnouncement(PeerId peer, Announcement announcement) {}
@@ -323,10 +321,9 @@ public final class ApplyThread implements Runnable {
 
     private final class OwnSink implements Applier.Sink {
         private long startedNanos;
-        private @Nullable Object mountResult;
 
         @Override
-        public byte[] transaction(int mount, Transaction transaction) {
+        public @Nullable Object transaction(int mount, Transaction transaction) {
             if (closed) {
                 throw new Stopped();
             }
@@ -341,10 +338,9 @@ public final class ApplyThread implements Runnable {
             Object result = runner.apply(mount, transaction);
             progress.onTransaction(mount, System.nanoTime() - startedNanos);
             progress.onPosition(transaction.zxid());
-            mountResult = result;
             checks.onTransaction(transaction.payload().limit());
             observer.accept(transaction, mount);
-            return mount == 0 && result instanceof byte[] bytes ? bytes : NO_RESULT;
+            return result;
         }
 
         @Override
@@ -368,8 +364,8 @@ public final class ApplyThread implements Runnable {
         }
 
         @Override
-        public void completed(long sequence, Zxid zxid, byte[] result) {
-            completions.completed(sequence, zxid, result, mountResult, startedNanos);
+        public void completed(long sequence, Zxid zxid, @Nullable Object result) {
+            completions.completed(sequence, zxid, result, startedNanos);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.zab.runtime.apply;
 
-import io.zab.Applied;
 import io.zab.Zxid;
 import io.zab.message.BootId;
 import io.zab.message.PeerEntry;
@@ -27,7 +26,7 @@ public final class Completions {
     private final InflightProposals inflight;
     private final Callbacks callbacks;
     private final StatusBoard board;
-    private List<PendingProposal> decided = new ArrayList<>();
+    private List<PendingProposal<?>> decided = new ArrayList<>();
     private long decidedThrough;
     private long decidedNanos;
 
@@ -46,14 +45,11 @@ public final class Completions {
     }
 
     /** Records the result of this node's proposal, which the state machine started applying at {@code sinceNanos}. */
-    void completed(long sequence, Zxid zxid, byte[] result, @Nullable Object mountResult, long sinceNanos) {
+    void completed(long sequence, Zxid zxid, @Nullable Object result, long sinceNanos) {
         // Update the status first, so that it shows the transaction by the time the future completes.
         board.publishApplied(zxid);
-        PendingProposal request = inflight.bySequence(sequence);
-        if (request != null) {
-            request.mountResult = mountResult;
-        }
-        if (request != null && request.decide(new Applied(zxid, result))) {
+        PendingProposal<?> request = inflight.bySequence(sequence);
+        if (request != null && request.decideApplied(zxid, result)) {
             if (decided.isEmpty()) {
                 decidedNanos = sinceNanos;
             }
@@ -78,7 +74,7 @@ public final class Completions {
     }
 
     private void releaseThrough(long sequence) {
-        List<PendingProposal> done = new ArrayList<>();
+        List<PendingProposal<?>> done = new ArrayList<>();
         inflight.releaseThrough(sequence, done);
         if (!done.isEmpty()) {
             callbacks.markDone(done);

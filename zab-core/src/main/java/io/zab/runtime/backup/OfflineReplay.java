@@ -94,7 +94,7 @@ final class OfflineReplay implements AutoCloseable {
             }
 
             @Override
-            public void completed(long sequence, Zxid zxid, byte[] result) {}
+            public void completed(long sequence, Zxid zxid, @Nullable Object result) {}
         };
         history.readLog(batch -> {
             if (!batch.first().isAfter(end)) {

@@ -7,10 +7,12 @@ import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.control.CheckRecord;
 import io.zab.runtime.admission.Permits;
+import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.apply.ViewDriver;
 import io.zab.runtime.log.NodeStore;
 import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PermitKind;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
 import io.zab.storage.Disk;
@@ -34,22 +36,18 @@ public record CheckContext(
     private static final Duration RECORD_DEADLINE = Duration.ofSeconds(10);
     private static final int DIGEST_BYTES_MIN = 55;
 
-    /** Bypasses the admission, which is closed on a diverged node. Never blocks. */
+    /** Works on a diverged node too. Never blocks. */
     CompletableFuture<Applied> propose(CheckRecord record) {
-        PendingProposal proposal = new PendingProposal(record.encode(), RECORD_DEADLINE, Nanos.until(RECORD_DEADLINE));
+        var proposal = PendingProposal.own(record.encode(), RECORD_DEADLINE, Nanos.until(RECORD_DEADLINE));
         proposal.useLane(MountHost.Lane.CONTROL);
         proposal.markAnnouncement();
         // A comparison that cannot finish must not begin, or it would be repeated and postpone snapshots for ever.
         if (Math.max(proposal.size(), DIGEST_BYTES_MIN) > payloadBytesMax.getAsInt()) {
             return ZabFuture.failed(new NotAppliedException("the payload limit must be at least 128 bytes"));
         }
-        if (permits.tryTakeControl(0)) {
-            if (scope.mailbox().put(proposal)) {
-                return proposal.future();
-            }
-            permits.releaseControl(1);
-        }
-        return ZabFuture.failed(new NotAppliedException("the node is overloaded or closed"));
+        return RequestAdmission.admitOwn(proposal, PermitKind.CONTROL, permits, scope)
+                ? proposal.future()
+                : ZabFuture.failed(new NotAppliedException("the node is overloaded or closed"));
     }
 
     /** Returns whether the payload limit admits the digest of each state machine. */

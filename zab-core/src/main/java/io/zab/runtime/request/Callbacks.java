@@ -5,7 +5,6 @@ import io.zab.NodeListener;
 import io.zab.ZabException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.OutstandingRequests;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.runtime.support.Threads;
 import io.zab.transport.Waiting;
@@ -35,7 +34,7 @@ public final class Callbacks {
     private final Executor executor;
     private final Executor fallbackExecutor;
     private final NodeListener listener;
-    private final OutstandingRequests permits;
+    private final Consumer<List<PendingOperation<?>>> release;
     private final NodeLog log;
     private final CallbackStages stages;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -67,20 +66,21 @@ public final class Callbacks {
     }
 
     /** Uses a new thread for any turn that {@code executor} rejects. */
-    public Callbacks(Executor executor, NodeListener listener, OutstandingRequests permits, NodeLog log) {
-        this(executor, turn -> Threads.daemon(log.threadName("callback"), turn).start(), listener, permits, log);
+    public Callbacks(
+            Executor executor, NodeListener listener, Consumer<List<PendingOperation<?>>> release, NodeLog log) {
+        this(executor, turn -> Threads.daemon(log.threadName("callback"), turn).start(), listener, release, log);
     }
 
     Callbacks(
             Executor executor,
             Executor fallbackExecutor,
             NodeListener listener,
-            OutstandingRequests permits,
+            Consumer<List<PendingOperation<?>>> release,
             NodeLog log) {
         this.executor = executor;
         this.fallbackExecutor = fallbackExecutor;
         this.listener = listener;
-        this.permits = permits;
+        this.release = release;
         this.log = log;
         this.stages = new CallbackStages(this, log);
     }
@@ -141,28 +141,13 @@ public final class Callbacks {
     }
 
     private void releasePermits(List<? extends PendingOperation<?>> requests, boolean delivering) {
-        int count = 0;
-        int local = 0;
-        long bytes = 0;
+        List<PendingOperation<?>> ended = new ArrayList<>();
         for (PendingOperation<?> request : requests) {
             if (delivering ? request.markDelivering() : request.markDone()) {
-                if (request.lane() == Lane.CONTROL) {
-                    permits.releaseControl(1);
-                    continue;
-                } else if (request.lane() == Lane.PRIORITY) {
-                    permits.endPriority(request.size());
-                }
-                if (request.isLocal()) {
-                    local++;
-                } else {
-                    count++;
-                }
-                bytes += request.size();
+                ended.add(request);
             }
         }
-        if (count + local > 0) {
-            permits.release(count, bytes, local);
-        }
+        release.accept(ended);
     }
 
     /** Completes a transfer request, successfully if {@code failure} is null. Any thread. */

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * ring has a slot for every permit, and a permit is released only after its slot is free, so the ring cannot overflow.
  */
 public final class InflightProposals {
-    private final AtomicReferenceArray<@Nullable PendingProposal> ring;
+    private final AtomicReferenceArray<@Nullable PendingProposal<?>> ring;
     private final int mask;
 
     // Protocol thread.
-    private @Nullable PendingProposal first;
-    private @Nullable PendingProposal last;
+    private @Nullable PendingProposal<?> first;
+    private @Nullable PendingProposal<?> last;
 
     // Apply thread: all sequences up to this one are released.
     private long doneUpTo;
@@ -34,7 +34,7 @@ public final class InflightProposals {
     }
 
     /** Adds a newly submitted proposal. Protocol thread. */
-    public void add(PendingProposal request) {
+    public void add(PendingProposal<?> request) {
         request.before = last;
         if (last == null) {
             first = request;
@@ -45,10 +45,10 @@ public final class InflightProposals {
     }
 
     /** Moves a proposal from the list to the ring. Protocol thread. */
-    public void assignSequence(PendingProposal request, long sequence) {
+    public void assignSequence(PendingProposal<?> request, long sequence) {
         unlink(request);
         request.sequence = sequence;
-        PendingProposal overtaken = ring.getAndSet((int) sequence & mask, request);
+        PendingProposal<?> overtaken = ring.getAndSet((int) sequence & mask, request);
         if (overtaken != null && overtaken != request) {
             throw new IllegalStateException("Request " + sequence + " would overwrite unfinished request "
                     + overtaken.sequence + " in a ring of " + (mask + 1) + " slots");
@@ -59,7 +59,7 @@ public final class InflightProposals {
      * Ends a proposal that was not applied here. Returns true if it never had a sequence, in which case the protocol is
      * done with it. Protocol thread.
      */
-    public boolean settle(PendingProposal request) {
+    public boolean settle(PendingProposal<?> request) {
         request.freePayload();
         if (request.sequence == 0) {
             unlink(request);
@@ -69,14 +69,14 @@ public final class InflightProposals {
     }
 
     /** Returns the proposal with this sequence. Apply thread. */
-    public @Nullable PendingProposal bySequence(long sequence) {
+    public @Nullable PendingProposal<?> bySequence(long sequence) {
         return ring.get((int) sequence & mask);
     }
 
     /** Frees the slots up to {@code lastSequence} and adds their proposals to {@code done}. Apply thread. */
-    public void releaseThrough(long lastSequence, List<PendingProposal> done) {
+    public void releaseThrough(long lastSequence, List<PendingProposal<?>> done) {
         while (doneUpTo < lastSequence) {
-            PendingProposal request = ring.getAndSet((int) ++doneUpTo & mask, null);
+            PendingProposal<?> request = ring.getAndSet((int) ++doneUpTo & mask, null);
             if (request != null) {
                 done.add(request);
             }
@@ -84,13 +84,13 @@ public final class InflightProposals {
     }
 
     /** Returns all remaining proposals at shutdown. Protocol thread. */
-    public List<PendingProposal> drain() {
-        List<PendingProposal> rest = new ArrayList<>();
-        for (PendingProposal request = first; request != null; request = request.after) {
+    public List<PendingProposal<?>> drain() {
+        List<PendingProposal<?>> rest = new ArrayList<>();
+        for (PendingProposal<?> request = first; request != null; request = request.after) {
             rest.add(request);
         }
         for (int i = 0; i <= mask; i++) {
-            PendingProposal request = ring.get(i);
+            PendingProposal<?> request = ring.get(i);
             if (request != null) {
                 rest.add(request);
             }
@@ -98,9 +98,9 @@ public final class InflightProposals {
         return rest;
     }
 
-    private void unlink(PendingProposal request) {
-        PendingProposal before = request.before;
-        PendingProposal after = request.after;
+    private void unlink(PendingProposal<?> request) {
+        PendingProposal<?> before = request.before;
+        PendingProposal<?> after = request.after;
         if (before != null) {
             before.after = after;
         } else if (first == request) {

@@ -28,7 +28,7 @@ public abstract class PendingOperation<T extends @Nullable Object> {
     private final long deadlineNanos;
     private final AtomicInteger marks = new AtomicInteger();
     private Lane lane = Lane.DEFAULT;
-    private boolean urgent;
+    private PermitKind permit = PermitKind.THROTTLED;
     /** The progress of the callback executor if one of its callbacks made this request, else -1. */
     private long callback = -1;
 
@@ -64,6 +64,15 @@ public abstract class PendingOperation<T extends @Nullable Object> {
         return callback >= 0 && callback == stages.progress();
     }
 
+    public PermitKind permit() {
+        return permit;
+    }
+
+    /** To be called before it enters the mailbox. */
+    public void hold(PermitKind taken) {
+        permit = taken;
+    }
+
     public int size() {
         return size;
     }
@@ -79,13 +88,12 @@ public abstract class PendingOperation<T extends @Nullable Object> {
 
     /** To be called before it is admitted. */
     public void useLane(Lane chosen) {
-        urgent = chosen == Lane.URGENT;
-        lane = urgent ? Lane.CONTROL : chosen;
+        lane = chosen;
     }
 
-    /** Whether it may overtake delayed proposals. In every other way, its lane is {@link Lane#CONTROL}. */
+    /** Whether it may overtake delayed proposals.  */
     public boolean isUrgent() {
-        return urgent;
+        return lane == Lane.URGENT;
     }
 
     public Duration deadline() {

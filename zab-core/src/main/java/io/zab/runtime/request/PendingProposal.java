@@ -1,6 +1,7 @@
 package io.zab.runtime.request;
 
 import io.zab.Applied;
+import io.zab.Zxid;
 import io.zab.protocol.Peer;
 import io.zab.protocol.WriteRequest;
 import io.zab.runtime.support.Input;
@@ -8,14 +9,18 @@ import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeMetrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Combines the protocol's {@link WriteRequest} with the application's future. The node is done with it once its
  * sequence is consumed, by its own record or by a no-op record.
  */
-public final class PendingProposal extends PendingOperation<Applied> implements WriteRequest, Input {
+public final class PendingProposal<T extends @Nullable Object> extends PendingOperation<T>
+        implements WriteRequest, Input {
     private static final ByteBuffer FREED = ByteBuffer.allocate(0);
+
+    private final BiFunction<Zxid, @Nullable Object, T> outcome;
 
     // Confined to the protocol thread.
     private ByteBuffer payload;
@@ -23,10 +28,10 @@ public final class PendingProposal extends PendingOperation<Applied> implements 
 
     // Links in the list of proposals without a sequence; confined to the protocol thread.
     @Nullable
-    PendingProposal before;
+    PendingProposal<?> before;
 
     @Nullable
-    PendingProposal after;
+    PendingProposal<?> after;
 
     // Set before it is admitted.
     private int mount;
@@ -34,17 +39,30 @@ public final class PendingProposal extends PendingOperation<Applied> implements 
     private boolean announcement;
     private @Nullable NodeMetrics events;
 
-    /** The result of a typed state machine. The apply thread sets it before it decides the outcome. */
-    public @Nullable Object mountResult;
-
-    /** Creates a proposal of the node itself. */
-    public PendingProposal(byte[] payload, Duration deadline, long deadlineNanos) {
-        this(payload, deadline, deadlineNanos, null);
-    }
-
-    public PendingProposal(byte[] payload, Duration deadline, long deadlineNanos, @Nullable CallbackStages stages) {
+    /** {@code outcome} turns the state machine's result into the future's. */
+    public PendingProposal(
+            byte[] payload,
+            Duration deadline,
+            long deadlineNanos,
+            @Nullable CallbackStages stages,
+            BiFunction<Zxid, @Nullable Object, T> outcome) {
         super(payload.length, deadline, deadlineNanos, stages);
         this.payload = ByteBuffer.wrap(payload);
+        this.outcome = outcome;
+    }
+
+    /** Creates a proposal of the node itself. */
+    public static PendingProposal<Applied> own(byte[] payload, Duration deadline, long deadlineNanos) {
+        return new PendingProposal<>(payload, deadline, deadlineNanos, null, PendingProposal::untyped);
+    }
+
+    public static Applied untyped(Zxid zxid, @Nullable Object result) {
+        return new Applied(zxid, result instanceof byte[] bytes ? bytes : new byte[0]);
+    }
+
+    /** Like {@link #decide}, with the state machine's result. */
+    public boolean decideApplied(Zxid zxid, @Nullable Object result) {
+        return decide(outcome.apply(zxid, result));
     }
 
     @Override

@@ -16,9 +16,9 @@ class DelayedProposalsTest {
     private long millis;
     private boolean saturated = true;
     private int counted;
-    private final List<PendingProposal> submitted = new ArrayList<>();
-    private final List<PendingProposal> atPeer = new ArrayList<>();
-    private final List<PendingProposal> unapplied = new ArrayList<>();
+    private final List<PendingProposal<?>> submitted = new ArrayList<>();
+    private final List<PendingProposal<?>> atPeer = new ArrayList<>();
+    private final List<PendingProposal<?>> unapplied = new ArrayList<>();
     private final ApplyCosts costs = new ApplyCosts();
     private boolean sessions;
     private long applyMicros;
@@ -45,7 +45,7 @@ class DelayedProposalsTest {
 
     private void submit(int count, Lane lane) {
         for (int i = 0; i < count; i++) {
-            PendingProposal proposal = new PendingProposal(new byte[1], Duration.ofDays(1), Long.MAX_VALUE);
+            PendingProposal<?> proposal = PendingProposal.own(new byte[1], Duration.ofDays(1), Long.MAX_VALUE);
             proposal.useLane(lane);
             proposal.target(mount, 0);
             submitted.add(proposal);
@@ -55,12 +55,12 @@ class DelayedProposalsTest {
         }
     }
 
-    private void pass(PendingProposal proposal) {
+    private void pass(PendingProposal<?> proposal) {
         atPeer.add(proposal);
         unapplied.add(proposal);
     }
 
-    private void apply(PendingProposal proposal) {
+    private void apply(PendingProposal<?> proposal) {
         costs.onApplied(proposal.mount(), applyMicros * 1_000);
         proposal.decide(null);
     }

@@ -2,6 +2,7 @@ package io.zab.runtime.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.runtime.request.PermitKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,7 +42,7 @@ class LoadShedderTest {
                 shedder.onExpired(now);
             }
             while (awaited.size() < 500 && shedder.check(DEADLINE, now) == null) {
-                assertThat(permits.tryTake(1, false)).isTrue();
+                assertThat(permits.take(PermitKind.THROTTLED, 1)).isTrue();
                 queue.add(new Request(now + DEADLINE.toNanos()));
                 awaited.add(queue.getLast());
                 backlog++;

@@ -2,6 +2,7 @@ package io.zab.runtime.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.runtime.request.PermitKind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,10 +15,10 @@ class PermitsTest {
 
     @Test
     void enforcesCountAndByteLimits() {
-        assertThat(permits.tryTake(60, false)).isTrue();
-        assertThat(permits.tryTake(41, false)).as("bytes").isFalse();
-        assertThat(permits.tryTake(40, false)).isTrue();
-        assertThat(permits.tryTake(0, false)).as("count").isFalse();
+        assertThat(permits.take(PermitKind.THROTTLED, 60)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 41)).as("bytes").isFalse();
+        assertThat(permits.take(PermitKind.THROTTLED, 40)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 0)).as("count").isFalse();
         assertThat(permits.requests()).isEqualTo(2);
         assertThat(permits.bytes()).isEqualTo(100);
     }
@@ -25,31 +26,33 @@ class PermitsTest {
     @Test
     void localReadsHaveSeparateLimit() {
         for (int i = 0; i < 2; i++) {
-            assertThat(permits.tryTake(0, true)).isTrue();
+            assertThat(permits.take(PermitKind.LOCAL_READ, 0)).isTrue();
         }
-        assertThat(permits.tryTake(0, true)).as("local reads are limited too").isFalse();
+        assertThat(permits.take(PermitKind.LOCAL_READ, 0))
+                .as("local reads are limited too")
+                .isFalse();
 
-        assertThat(permits.tryTake(100, false)).isTrue();
-        assertThat(permits.tryTake(0, false)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 100)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 0)).isTrue();
         permits.release(0, 0, 1);
-        assertThat(permits.tryTake(0, false)).isFalse();
-        assertThat(permits.tryTake(0, true)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 0)).isFalse();
+        assertThat(permits.take(PermitKind.LOCAL_READ, 0)).isTrue();
     }
 
     @Test
     void releasedPermitsCanBeTakenAgain() {
-        permits.tryTake(60, false);
-        permits.tryTake(40, false);
+        permits.take(PermitKind.THROTTLED, 60);
+        permits.take(PermitKind.THROTTLED, 40);
 
         permits.release(2, 100, 0);
 
-        assertThat(permits.tryTake(100, false)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 100)).isTrue();
         assertThat(permits.requests()).isEqualTo(1);
     }
 
     @Test
     void releaseWakesWaiter() throws Exception {
-        permits.tryTake(100, false);
+        permits.take(PermitKind.THROTTLED, 100);
         CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(20));
 
         permits.release(1, 100, 0);
@@ -66,16 +69,16 @@ class PermitsTest {
         CompletableFuture<Void> greedy = CompletableFuture.runAsync(
                 () -> {
                     while (!stop.get()) {
-                        one.tryTake(101, false);
+                        one.take(PermitKind.THROTTLED, 101);
                     }
                 },
                 task -> new Thread(task).start());
         try {
             for (int i = 0; i < 300; i++) {
-                one.take(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
+                one.await(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
                 CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
                     try {
-                        return one.take(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
+                        return one.await(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
                     } catch (InterruptedException e) {
                         throw new AssertionError(e);
                     }
@@ -92,15 +95,15 @@ class PermitsTest {
 
     @Test
     void waitEndsAtDeadline() throws Exception {
-        permits.tryTake(100, false);
+        permits.take(PermitKind.THROTTLED, 100);
 
-        assertThat(permits.take(1, false, System.nanoTime() + 1_000_000)).isFalse();
+        assertThat(permits.await(1, false, System.nanoTime() + 1_000_000)).isFalse();
         assertThat(permits.requests()).isEqualTo(1);
     }
 
     @Test
     void closeEndsWait() throws Exception {
-        permits.tryTake(100, false);
+        permits.take(PermitKind.THROTTLED, 100);
         CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(60));
 
         permits.close();
@@ -111,7 +114,7 @@ class PermitsTest {
     private CompletableFuture<Boolean> waiting(int size, long nanos) {
         return CompletableFuture.supplyAsync(() -> {
             try {
-                return permits.take(size, false, System.nanoTime() + nanos);
+                return permits.await(size, false, System.nanoTime() + nanos);
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }

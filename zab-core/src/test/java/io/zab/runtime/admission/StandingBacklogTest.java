@@ -2,6 +2,7 @@ package io.zab.runtime.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.runtime.request.PermitKind;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class StandingBacklogTest {
     private int write(int count) {
         permits.onUrgent();
         int taken = 0;
-        while (taken < count && permits.tryTakeWrite(1)) {
+        while (taken < count && permits.take(PermitKind.WRITE, 1)) {
             taken++;
         }
         return taken;
@@ -79,7 +80,7 @@ class StandingBacklogTest {
     void nodeWithoutSessionsKeepsTheFullLimit() {
         for (int round = 0; round < 100; round++) {
             pass(20);
-            while (permits.tryTakeWrite(1)) {}
+            while (permits.take(PermitKind.WRITE, 1)) {}
         }
 
         assertThat(permits.requests()).isEqualTo(FULL);

@@ -2,6 +2,7 @@ package io.zab.runtime.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.runtime.request.PermitKind;
 import java.time.Duration;
 import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class ThrottleTest {
 
     private int burst(int count, int size, IntToLongFunction takesMillis) {
         int taken = 0;
-        while (taken < count && permits.tryTake(size, false)) {
+        while (taken < count && permits.take(PermitKind.THROTTLED, size)) {
             taken++;
         }
         millis += takesMillis.applyAsLong(taken);
@@ -43,11 +44,11 @@ class ThrottleTest {
         permits.onUrgent();
         flood(1, 1_000);
         for (int i = 1; i < FULL; i++) {
-            assertThat(permits.tryTakeUnthrottled(1, false)).isTrue();
+            assertThat(permits.take(PermitKind.UNTHROTTLED, 1)).isTrue();
         }
-        assertThat(permits.tryTake(1, false)).isFalse();
-        assertThat(permits.take(1, false, System.nanoTime() + 20_000_000)).isTrue();
-        assertThat(permits.take(1, false, System.nanoTime() + 20_000_000)).isFalse();
+        assertThat(permits.take(PermitKind.THROTTLED, 1)).isFalse();
+        assertThat(permits.await(1, false, System.nanoTime() + 20_000_000)).isTrue();
+        assertThat(permits.await(1, false, System.nanoTime() + 20_000_000)).isFalse();
     }
 
     @Test
@@ -106,7 +107,7 @@ class ThrottleTest {
         permits.onUrgent();
         flood(1, 1_900);
         for (int i = 0; i < 2_000; i++) {
-            assertThat(permits.tryTakePriority(4_096)).isTrue();
+            assertThat(permits.take(PermitKind.PRIORITY, 4_096)).isTrue();
         }
         assertThat(flood(1, 0)).isEqualTo(Throttle.REQUESTS_MIN);
     }
@@ -145,8 +146,7 @@ class ThrottleTest {
     void mountThatAsksForCapacityIsNotStarvedByCallersThatCannotWait() {
         permits.onUrgent();
         flood(4 * MIB, 1_500);
-        permits.onBypass();
-        assertThat(permits.tryTakeUnthrottled(4 * MIB, false)).isTrue();
+        assertThat(permits.take(PermitKind.BYPASSING, 4 * MIB)).isTrue();
         assertThat(permits.isAvailable(1)).isTrue();
     }
 
@@ -160,11 +160,11 @@ class ThrottleTest {
     void priorityCommandsAndLocalReadsPassTheLoweredLimit() {
         permits.onUrgent();
         flood(4 * MIB, 1_500);
-        assertThat(permits.tryTake(4 * MIB, false)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 4 * MIB)).isTrue();
 
-        assertThat(permits.tryTake(1, false)).isFalse();
+        assertThat(permits.take(PermitKind.THROTTLED, 1)).isFalse();
         assertThat(permits.isAvailable(1)).isFalse();
-        assertThat(permits.tryTakePriority(1)).isTrue();
-        assertThat(permits.tryTake(0, true)).isTrue();
+        assertThat(permits.take(PermitKind.PRIORITY, 1)).isTrue();
+        assertThat(permits.take(PermitKind.LOCAL_READ, 0)).isTrue();
     }
 }

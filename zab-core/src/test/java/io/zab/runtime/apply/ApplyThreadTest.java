@@ -34,6 +34,7 @@ import io.zab.runtime.request.InflightProposals;
 import io.zab.runtime.request.OpenReads;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.request.PermitKind;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.Scopes;
 import io.zab.runtime.status.StatusBoard;
@@ -96,7 +97,7 @@ class ApplyThreadTest {
     private final Mailbox<Input> protocol = new Mailbox<>();
     private final NodeLog log = new NodeLog("test", SELF);
     private final Permits permits = new Permits(1000, 1000);
-    private final Callbacks callbacks = new Callbacks(Runnable::run, new NodeListener() {}, permits, log);
+    private final Callbacks callbacks = new Callbacks(Runnable::run, new NodeListener() {}, permits::release, log);
     private final InflightProposals inflight = new InflightProposals(1000);
     private final OpenReads reads = new OpenReads();
     private final StatusBoard board = new StatusBoard("test", SELF, permits, null, PeerStatuses.looking());
@@ -151,9 +152,9 @@ class ApplyThreadTest {
                 zxid, EpochEnds.of(zxid, 0), List.of(), List.of(new PeerEntry(SELF, REGISTERED, BOOT, 9)));
     }
 
-    private PendingProposal numbered(long sequence) {
-        PendingProposal request = new PendingProposal(new byte[1], Duration.ofSeconds(1), 0);
-        assertThat(permits.tryTake(1, false)).isTrue();
+    private PendingProposal<Applied> numbered(long sequence) {
+        PendingProposal<Applied> request = PendingProposal.own(new byte[1], Duration.ofSeconds(1), 0);
+        assertThat(permits.take(PermitKind.THROTTLED, 1)).isTrue();
         inflight.add(request);
         inflight.assignSequence(request, sequence);
         return request;
@@ -182,8 +183,8 @@ class ApplyThreadTest {
 
     @Test
     void ownRequestsCompleteWithResultsAndReleasePermits() throws Exception {
-        PendingProposal first = numbered(1);
-        PendingProposal second = numbered(2);
+        PendingProposal<Applied> first = numbered(1);
+        PendingProposal<Applied> second = numbered(2);
         applyAll(registration());
         hand(new ApplyWork.Apply(own(REGISTERED, 1, 2)));
 
@@ -198,7 +199,7 @@ class ApplyThreadTest {
     @Test
     @Takes(RuntimeMark.APPLIED_AFTER_ITS_OUTCOME)
     void expiredRequestKeepsOutcomeAndPermitUntilApplied() throws Exception {
-        PendingProposal late = numbered(1);
+        PendingProposal<Applied> late = numbered(1);
         late.fail(() -> new IOException("unknown"));
         callbacks.deliver(List.of(late));
         assertThat(permits.requests()).isOne();
@@ -214,7 +215,7 @@ class ApplyThreadTest {
     @Test
     @Takes(RuntimeMark.CLOSED_WITHIN_A_BATCH)
     void closeStopsMidBatchAndCompletesAppliedRequests() {
-        PendingProposal first = numbered(1);
+        PendingProposal<Applied> first = numbered(1);
         duringApply = transaction -> apply.close();
         applyAll(registration());
         hand(new ApplyWork.Apply(own(REGISTERED, 1, 2)));
@@ -231,7 +232,7 @@ class ApplyThreadTest {
     void permitsAreReleasedBeforeFuturesCompleteMidBatch() throws Exception {
         int count = 2 * Completions.TOGETHER_MAX;
         long[] sequences = LongStream.rangeClosed(1, count).toArray();
-        List<PendingProposal> requests =
+        List<PendingProposal<Applied>> requests =
                 LongStream.of(sequences).mapToObj(this::numbered).toList();
         List<Integer> taken = new CopyOnWriteArrayList<>();
         var unused = requests.get(0).future().thenRun(() -> taken.add(permits.requests()));
@@ -245,7 +246,7 @@ class ApplyThreadTest {
 
     @Test
     void outcomeDoesNotWaitForLaterTransactions() throws Exception {
-        PendingProposal first = numbered(1);
+        PendingProposal<Applied> first = numbered(1);
         numbered(2);
         numbered(3);
         applyAll(registration());
@@ -333,15 +334,15 @@ class ApplyThreadTest {
 
     private PendingRead<Integer> read(Function<Zxid, Integer> what) {
         PendingRead<Integer> read = new PendingRead<>(null, what, Duration.ofSeconds(1), 0, null);
-        assertThat(permits.tryTake(0, false)).isTrue();
+        assertThat(permits.take(PermitKind.THROTTLED, 0)).isTrue();
         reads.add(read);
         return read;
     }
 
     @Test
     void duplicateRequestIsAppliedOnce() throws Exception {
-        PendingProposal first = numbered(1);
-        PendingProposal second = numbered(2);
+        PendingProposal<Applied> first = numbered(1);
+        PendingProposal<Applied> second = numbered(2);
         applyAll(registration());
         hand(new ApplyWork.Apply(own(REGISTERED, 1)), new ApplyWork.Apply(own(Zxid.of(1, 2), 1, 2)));
 
@@ -353,7 +354,7 @@ class ApplyThreadTest {
 
     @Test
     void leaderSnapshotReplacesStateAndReleasesCoveredRequests() throws Exception {
-        PendingProposal lost = numbered(1);
+        PendingProposal<Applied> lost = numbered(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))));
 
         runUntil(() -> inflight.bySequence(1) == null && !protocol.poll().isEmpty());

@@ -20,7 +20,7 @@ class CallbackStallChecksTest {
     private final Callbacks callbacks = new Callbacks(
             Runnable::run,
             new NodeListener() {},
-            new Permits(10, 1000, SECOND, System::nanoTime),
+            new Permits(10, 1000, SECOND, System::nanoTime)::release,
             new NodeLog("test", PeerId.of(1)));
     private final StallChecks monitor = new StallChecks(
             new ApplyProgress(), Duration.ofSeconds(3), SECOND, SECOND, (kind, text) -> warnings.add(text));

@@ -31,12 +31,12 @@ class CallbacksTest {
     private final Permits permits = new Permits(100, 1000);
     private final List<String> seen = new ArrayList<>();
 
-    private static PendingProposal request() {
-        return new PendingProposal(new byte[1], Duration.ofSeconds(1), 0);
+    private static PendingProposal<Applied> request() {
+        return PendingProposal.own(new byte[1], Duration.ofSeconds(1), 0);
     }
 
     private Callbacks callbacks(Executor executor, Executor spare) {
-        return new Callbacks(executor, spare, new NodeListener() {}, permits, log);
+        return new Callbacks(executor, spare, new NodeListener() {}, permits::release, log);
     }
 
     private static void refuse(Runnable task) {
@@ -54,10 +54,10 @@ class CallbacksTest {
     @Test
     void errorInOneOutcomeDoesNotAffectOthers() throws Exception {
         Error noMemory = new OutOfMemoryError("thrown by a test");
-        PendingProposal before = request();
-        PendingProposal broken = request();
-        PendingProposal failed = request();
-        PendingProposal applied = request();
+        PendingProposal<Applied> before = request();
+        PendingProposal<Applied> broken = request();
+        PendingProposal<Applied> failed = request();
+        PendingProposal<Applied> applied = request();
         Exception own = new Exception("its own");
         before.fail(() -> own);
         broken.fail(() -> {
@@ -87,8 +87,8 @@ class CallbacksTest {
     @Test
     @Takes(RuntimeMark.CALLBACK_THREW)
     void exceptionWithThrowingMessageDoesNotBlockLaterOutcomes() {
-        PendingProposal first = request();
-        PendingProposal next = request();
+        PendingProposal<Applied> first = request();
+        PendingProposal<Applied> next = request();
         first.decide(new Applied(Zxid.of(1, 1), new byte[0]));
         next.decide(new Applied(Zxid.of(1, 2), new byte[0]));
         CompletableFuture<Object> stage = first.future().thenApply(applied -> {
@@ -110,7 +110,7 @@ class CallbacksTest {
 
     @Test
     void rejectedTasksRunInOrderOnNodeThread() throws Exception {
-        Callbacks callbacks = new Callbacks(CallbacksTest::refuse, new NodeListener() {}, permits, log);
+        Callbacks callbacks = new Callbacks(CallbacksTest::refuse, new NodeListener() {}, permits::release, log);
         CountDownLatch last = new CountDownLatch(1);
         List<String> threads = new ArrayList<>();
 
@@ -163,7 +163,7 @@ class CallbacksTest {
     @Takes(RuntimeMark.TURN_TAKEN_OVER)
     void tasksDroppedByExecutorAreDeliveredOnClose() {
         Deque<Runnable> dropped = new ArrayDeque<>();
-        Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits, log);
+        Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits::release, log);
         for (int i = 0; i < 200; i++) {
             int number = i;
             callbacks.notifyListener(listener -> seen.add("task " + number));

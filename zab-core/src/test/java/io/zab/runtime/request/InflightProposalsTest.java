@@ -15,26 +15,26 @@ class InflightProposalsTest {
 
     private final InflightProposals inflight = new InflightProposals(4);
 
-    private static PendingProposal request() {
-        return new PendingProposal(new byte[3], Duration.ofSeconds(1), 0);
+    private static PendingProposal<Applied> request() {
+        return PendingProposal.own(new byte[3], Duration.ofSeconds(1), 0);
     }
 
-    private PendingProposal submitted() {
-        PendingProposal request = request();
+    private PendingProposal<Applied> submitted() {
+        PendingProposal<Applied> request = request();
         inflight.add(request);
         return request;
     }
 
-    private List<PendingProposal> doneThrough(long sequence) {
-        List<PendingProposal> done = new ArrayList<>();
+    private List<PendingProposal<?>> doneThrough(long sequence) {
+        List<PendingProposal<?>> done = new ArrayList<>();
         inflight.releaseThrough(sequence, done);
         return done;
     }
 
     @Test
     void requestIsFoundBySequenceUntilReleased() {
-        PendingProposal first = submitted();
-        PendingProposal second = submitted();
+        PendingProposal<?> first = submitted();
+        PendingProposal<?> second = submitted();
         inflight.assignSequence(first, 1);
         inflight.assignSequence(second, 2);
 
@@ -49,7 +49,7 @@ class InflightProposalsTest {
     @Test
     void sequencesWrapAroundTheRing() {
         for (long sequence = 1; sequence <= 20; sequence++) {
-            PendingProposal request = submitted();
+            PendingProposal<Applied> request = submitted();
             inflight.assignSequence(request, sequence);
             assertThat(doneThrough(sequence)).containsExactly(request);
         }
@@ -57,9 +57,9 @@ class InflightProposalsTest {
 
     @Test
     void requestWithoutSequenceIsDoneWhenSettled() {
-        PendingProposal first = submitted();
-        PendingProposal second = submitted();
-        PendingProposal third = submitted();
+        PendingProposal<?> first = submitted();
+        PendingProposal<?> second = submitted();
+        PendingProposal<?> third = submitted();
 
         assertThat(inflight.settle(second)).isTrue();
         assertThat(inflight.drain()).containsExactly(first, third);
@@ -70,7 +70,7 @@ class InflightProposalsTest {
 
     @Test
     void settledRequestKeepsItsSlotUntilItsSequenceIsConsumed() {
-        PendingProposal request = submitted();
+        PendingProposal<Applied> request = submitted();
         inflight.assignSequence(request, 1);
 
         assertThat(inflight.settle(request)).isFalse();
@@ -81,19 +81,19 @@ class InflightProposalsTest {
 
     @Test
     void permitIsReleasedOnceAfterDeliveryAndDone() {
-        PendingProposal expired = request();
+        PendingProposal<?> expired = request();
         assertThat(expired.markDelivering()).isFalse();
         assertThat(expired.markDone()).isTrue();
         assertThat(expired.markDone()).isFalse();
 
-        PendingProposal applied = request();
+        PendingProposal<?> applied = request();
         assertThat(applied.markDone()).isFalse();
         assertThat(applied.markDelivering()).isTrue();
     }
 
     @Test
     void firstOutcomeWins() {
-        PendingProposal request = request();
+        PendingProposal<Applied> request = request();
 
         assertThat(request.decide(APPLIED)).isTrue();
         assertThat(request.fail(() -> new NodeClosedException("late"))).isFalse();
@@ -104,7 +104,7 @@ class InflightProposalsTest {
 
     @Test
     void cancellingFutureDoesNotAffectTracking() {
-        PendingProposal request = submitted();
+        PendingProposal<Applied> request = submitted();
         request.future().cancel(true);
         inflight.assignSequence(request, 1);
 

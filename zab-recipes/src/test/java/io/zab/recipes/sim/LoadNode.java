@@ -1,5 +1,6 @@
 package io.zab.recipes.sim;
 
+import io.zab.runtime.support.PermitKind;
 import io.zab.MountHost;
 import io.zab.Snapshot;
 import io.zab.Timeouts;
@@ -49,7 +50,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
     private ProcessHost host;
     private Permits permits;
     private DelayedProposals delayed;
-    private final Map<PendingProposal, Runnable> unsent = new HashMap<>();
+    private final Map<PendingProposal<?>, Runnable> unsent = new HashMap<>();
     private Object lastResult;
     private ApplyCosts costs;
     private long polls;
@@ -103,7 +104,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
     }
 
     private boolean tryWrite(byte[] record, Runnable applied) {
-        if (!permits.tryTakeWrite(record.length)) {
+        if (!permits.take(PermitKind.WRITE, record.length)) {
             return false;
         }
         Runnable release = () -> permits.release(1, record.length, 0);
@@ -122,7 +123,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
     /** Passes a proposal to the peer, at once or when the node no longer delays it. */
     private void submit(
             byte[] record, MountHost.Lane lane, long waitNanos, Runnable applied, Consumer<Outcome> failed) {
-        PendingProposal proposal = new PendingProposal(record, NEVER, 0);
+        PendingProposal<?> proposal = PendingProposal.own(record, NEVER, 0);
         proposal.useLane(lane);
         proposal.target(mountOf(record), 0);
         Runnable decide = () -> {

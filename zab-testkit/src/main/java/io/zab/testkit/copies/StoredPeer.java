@@ -414,7 +414,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     }
 
     @Override
-    public void completed(long sequence, Zxid zxid, byte[] result) {}
+    public void completed(long sequence, Zxid zxid, @Nullable Object result) {}
 
     @Override
     public void roleChanged(

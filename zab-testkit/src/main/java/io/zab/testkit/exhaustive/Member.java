@@ -435,7 +435,7 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void completed(long sequence, Zxid zxid, byte[] result) {
+    public void completed(long sequence, Zxid zxid, @Nullable Object result) {
         Long request = numbered.remove(sequence);
         if (request != null && open.remove(request)) {
             events.add(new Event.Completed(request, zxid));

@@ -1,5 +1,6 @@
 package io.zab.testkit.sim;
 
+import org.jspecify.annotations.Nullable;
 import io.zab.PeerId;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -64,5 +65,5 @@ final class DeduplicationTrial implements Applier.Sink {
     }
 
     @Override
-    public void completed(long sequence, Zxid zxid, byte[] result) {}
+    public void completed(long sequence, Zxid zxid, @Nullable Object result) {}
 }

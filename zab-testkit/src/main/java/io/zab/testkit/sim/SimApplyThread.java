@@ -266,7 +266,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
 
     @Override
     @SuppressWarnings("ReferenceEquality") // two requests may have equal results
-    public void completed(long sequence, Zxid zxid, byte[] result) {
+    public void completed(long sequence, Zxid zxid, @Nullable Object result) {
         if (result != answer) {
             throw new Violation(
                     "ClientGuarantees", "S26", model + " completed " + zxid + " with the result of another request");
