@@ -1,6 +1,5 @@
 package io.zab.recipes.sim;
 
-import io.zab.runtime.support.PermitKind;
 import io.zab.MountHost;
 import io.zab.Snapshot;
 import io.zab.Timeouts;
@@ -17,6 +16,7 @@ import io.zab.runtime.admission.ApplyCosts;
 import io.zab.runtime.admission.DelayedProposals;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PermitKind;
 import io.zab.testkit.sim.ProcessClient;
 import io.zab.testkit.sim.ProcessHost;
 import java.io.DataInputStream;
@@ -240,7 +240,8 @@ final class LoadNode implements ProcessClient, RecipeHost {
         permits.onUrgent();
         host.renew(
                 lease.toNanos(),
-                () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
+                awaited -> locked(
+                        () -> completion.complete(new Zxid(recipes.state().zxid()), null)),
                 cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
     }
 

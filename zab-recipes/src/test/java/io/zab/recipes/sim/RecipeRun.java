@@ -161,26 +161,8 @@ final class RecipeRun implements Workload {
         sessions.watch(node);
         actLater(node);
         if (backlogs) {
-            varyApplyCost(node);
-            probeLater(node);
+            Backlogs.start(this, node);
         }
-    }
-
-    private void varyApplyCost(SimNode node) {
-        node.applyNanos = oneIn(3) ? 0 : upToLeases(0.1);
-        node.after(random.nextLong(3 * leaseNanos), () -> varyApplyCost(node));
-    }
-
-    private void probeLater(SimNode node) {
-        node.after(upToLeases(0.2), () -> {
-            if (isLoaded() && node.isOpen()) {
-                node.probeRenewal();
-                if (oneIn(100)) {
-                    node.giveUpSession();
-                }
-                probeLater(node);
-            }
-        });
     }
 
     private void actLater(SimNode node) {
@@ -245,6 +227,13 @@ final class RecipeRun implements Workload {
     /** Makes the state machines slow for most of the time of the faults, each by a changing amount. */
     void addBacklogs() {
         backlogs = true;
+    }
+
+    void onThreat(int peer) {
+        SimNode node = nodes.get(peer);
+        if (backlogs && node != null) {
+            Backlogs.onThreat(this, node);
+        }
     }
 
     /** Makes most processes use the recipes through a client, and the others through their node. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Checks that a renewal overtakes no threat that any node had applied when it began. It recognizes a threat by its effect on the
@@ -30,7 +31,7 @@ final class RenewalChecks {
             Session after = parts.state().sessions().get(before.id());
             boolean expired = before.isSuspected() && entry.isFor(LogEntry.TICK);
             if (after == null ? !expired : after.suspicion() == entry.zxid()) {
-                lastThreat.put(before.peer(), entry.zxid());
+                onThreat(before, entry);
             }
         }
         sessions = parts.state().sessions().matching(any -> true);
@@ -48,20 +49,26 @@ final class RenewalChecks {
     }
 
     private void onRevoked(ClaimId claim, LogEntry entry) {
-        lastThreat.put(run.reference().state().sessions().get(claim.session()).peer(), entry.zxid());
+        onThreat(run.reference().state().sessions().get(claim.session()), entry);
     }
 
-    /** Returns the check for the completion of a renewal that begins now. */
-    Runnable begin(SimNode node) {
+    private void onThreat(Session session, LogEntry entry) {
+        lastThreat.put(session.peer(), entry.zxid());
+        run.onThreat(session.peer());
+    }
+
+    /** Returns the check for the completion of a renewal that begins now. It must wait for the threat, even if its node happens to have applied that. */
+    Consumer<Zxid> begin(SimNode node) {
         long threat = lastThreat.getOrDefault(node.id(), 0L);
         long newest = run.applied();
-        return () -> {
+        return awaited -> {
             long applied = node.server().state().zxid();
             run.check(
-                    applied >= threat,
+                    Math.min(applied, awaited.value()) >= threat,
                     "RenewalSeesThreats",
-                    "%s renewed at %s, before the threat %s",
+                    "%s awaited %s and renewed at %s, despite the threat %s",
                     node,
+                    awaited,
                     new Zxid(applied),
                     new Zxid(threat));
             if (applied < newest) {

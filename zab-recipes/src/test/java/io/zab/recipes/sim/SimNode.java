@@ -13,8 +13,6 @@ import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
-import io.zab.recipes.internal.format.command.Records;
-import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.InstanceReporter;
 import io.zab.recipes.internal.node.RecipeNode;
@@ -34,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The recipes of one simulated process. It does for an {@link Engine} what {@code RecipeMount} does on a real node. */
 final class SimNode implements ProcessClient, RecipeHost {
@@ -50,7 +49,7 @@ final class SimNode implements ProcessClient, RecipeHost {
 
     private final RecipeRun run;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
-    private ProcessHost host;
+    ProcessHost host;
     private RecipeNode recipes;
     private RecipeProcess process;
     private Gateway gateway;
@@ -267,38 +266,15 @@ final class SimNode implements ProcessClient, RecipeHost {
     @Override
     public void leaseBarrier(Duration lease, Completion completion) {
         long began = nanoTime();
-        Runnable check = run.renewals.begin(this);
+        Consumer<Zxid> check = run.renewals.begin(this);
         host.renew(
                 lease.toNanos(),
-                () -> {
-                    check.run();
+                awaited -> {
+                    check.accept(awaited);
                     leaseBound.onRead(began);
                     locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null));
                 },
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
-    }
-
-    /** Renews without a session, to reach the moments after a start or a lapse too. */
-    void probeRenewal() {
-        host.renew(run.leaseNanos(), run.renewals.begin(this), cause -> {});
-    }
-
-    /** Faults alone seldom close or release the session of a process that still renews. */
-    void giveUpSession() {
-        locked(() -> {
-            long session = process.session().id();
-            if (session != 0) {
-                process.session().abandon("the simulator gave it up");
-                SessionCommand end = run.oneIn(2)
-                        ? new SessionCommand.Close(session)
-                        : new SessionCommand.ReleaseGone(id(), session);
-                propose(
-                        Records.encode(end),
-                        MountHost.Lane.CONTROL,
-                        process.settings().lease(),
-                        (result, failure) -> {});
-            }
-        });
     }
 
     private Outcome counted(Outcome outcome) {

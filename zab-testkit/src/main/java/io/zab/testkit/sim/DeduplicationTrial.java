@@ -1,6 +1,5 @@
 package io.zab.testkit.sim;
 
-import org.jspecify.annotations.Nullable;
 import io.zab.PeerId;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -14,6 +13,7 @@ import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Violation;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests deduplication (rules A1 and A2) directly, because rule A5 keeps duplicates out of real histories. Replays the

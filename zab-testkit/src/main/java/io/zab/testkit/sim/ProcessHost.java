@@ -95,10 +95,10 @@ public final class ProcessHost {
         }
     }
 
-    /** Like {@link #read}, for a {@link io.zab.MountHost#leaseBarrier}. */
-    public void renew(long leaseNanos, Runnable reached, Consumer<Outcome.Cause> failed) {
+    /** Like {@link #read}, for a {@link io.zab.MountHost#leaseBarrier}. {@code reached} gets the position that it has waited for. */
+    public void renew(long leaseNanos, Consumer<Zxid> reached, Consumer<Outcome.Cause> failed) {
         if (!simulation.isSettled()) {
-            SimRead read = process.clients().read(0, null, deadline(leaseNanos), zxid -> reached.run());
+            SimRead read = process.clients().read(0, null, deadline(leaseNanos), reached);
             read.renewal = true;
             read.onFailure(failed);
         }

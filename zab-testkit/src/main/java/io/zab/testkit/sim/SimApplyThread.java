@@ -102,6 +102,7 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
     }
 
     void renew(SimRead renewal, Zxid point) {
+        renewal.awaited = point;
         renewals.add(new SimReads.IndexedRead(renewal, point));
         wake();
     }

@@ -17,6 +17,9 @@ public final class SimRead implements ReadRequest {
     /** Whether it renews a lease. Only its read index is then linearizable, and not the state that it sees. */
     boolean renewal;
 
+    /** The position that a renewal waits for. */
+    Zxid awaited = Zxid.NONE;
+
     /** @param client receives the zxid that the read saw */
     SimRead(ModelRead read, long deadlineNanos, Consumer<Zxid> client) {
         this.read = read;
@@ -38,7 +41,7 @@ public final class SimRead implements ReadRequest {
 
     void saw(Zxid seen) {
         ran = true;
-        client.accept(seen);
+        client.accept(renewal ? awaited : seen);
     }
 
     void onFailure(Consumer<Outcome.Cause> action) {
