@@ -418,9 +418,8 @@ public final class ZabNodeBuilder {
      * Makes a node reject requests below {@link #outstandingMax} from its first overflow. The default is false: the node
      * then rejects only proposals, and only while a backlog has stood for a follower timeout.
      *
-     * <p>Once writers have exceeded the limit, a node that has used sessions, locks or jobs within ten follower timeouts
-     * then lowers it, so that its queue adds only an eighth of that timeout to the latency. It still admits 1,024 requests
-     * or 4 MiB. The full limit returns when no request has been rejected for two follower timeouts.
+     * <p>Only a node that has recently used sessions, locks or jobs lowers its limit, so that they wait behind a short queue.
+     * The manual's page "Memory and disk" has the numbers, under "Backpressure".
      *
      * @param reject whether to reject
      * @return this builder
