@@ -63,6 +63,7 @@ final class RecipeRun implements Workload {
     private final Map<SimNode, Integer> pending = new HashMap<>();
     private final int leases;
     private final boolean hasJobs;
+    private final boolean backlogsHaveWork;
     final boolean hasBudget;
     private final boolean hasApplications;
     private RunControl control;
@@ -83,6 +84,7 @@ final class RecipeRun implements Workload {
     RecipeRun(long seed, int leases) {
         this.leases = leases;
         hasJobs = seed % 3 == 0;
+        backlogsHaveWork = seed % 6 == 1;
         hasBudget = seed % 20 == 10;
         hasApplications = seed % 9 == 2;
         random = Randoms.of(seed, "recipes");
@@ -103,7 +105,9 @@ final class RecipeRun implements Workload {
         if (hasBudget) {
             workloads.addAll(List.of(new BudgetWorkload(this), new LockWorkload(this)));
         }
-        if (backlogs && !hasBudget && !oneIn(4)) {
+        if (backlogs && backlogsHaveWork) {
+            workloads.addAll(List.of(new WorkGroupWorkload(this), new QueueWorkload(this)));
+        } else if (backlogs && !hasBudget && !oneIn(4)) {
             workloads.add(new LockWorkload(this));
         }
         while (workloads.isEmpty()) {
