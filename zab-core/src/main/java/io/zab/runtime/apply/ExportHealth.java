@@ -64,12 +64,14 @@ public final class ExportHealth {
                 + " s, so this node sends no full copy and takes no checkpoints";
     }
 
-    /** This only warns, because a copy may be much smaller than the database's files. */
+    /** This only warns, because a copy may be much smaller than the database's files. An observer sends none. */
     private @Nullable String checkSpace() {
         long needed = databaseBytes.getAsLong();
         long free = files.space().latest().usableBytes() - files.space().exportReserveBytes();
         boolean warned = lackedSpace;
-        lackedSpace = needed > free && !files.store().exports().hasFile();
+        lackedSpace = needed > free
+                && !scope.board().isObserver()
+                && !files.store().exports().hasFile();
         if (!lackedSpace) {
             return null;
         }
