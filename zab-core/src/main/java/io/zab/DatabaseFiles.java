@@ -36,7 +36,7 @@ public final class DatabaseFiles implements Snapshot {
         /** For a copier that has filled the target already. */
         Copy DONE = wanted -> {};
 
-        /** Fills the target if it is wanted, and releases the view. It runs once, inside {@link DatabaseFiles#writeTo}. */
+        /** Fills the target if it is wanted and the disk has space, as the argument says, and releases the view. It runs once, inside {@link DatabaseFiles#writeTo}. */
         void finish(boolean wanted) throws Exception;
     }
 
@@ -60,8 +60,18 @@ public final class DatabaseFiles implements Snapshot {
         Objects.requireNonNull(copier, "copier");
         Path target = CopyFolders.beside(Objects.requireNonNull(folder, "folder"));
         try {
-            return new DatabaseFiles(
-                    target, Objects.requireNonNull(copier.begin(target), "begin returned null. Return Copy.DONE"));
+            Copy copy = Objects.requireNonNull(copier.begin(target), "begin returned null. Return Copy.DONE");
+            return new DatabaseFiles(target, wanted -> {
+                boolean fits = false;
+                try {
+                    if (wanted && !copy.equals(Copy.DONE)) {
+                        CopyFolders.requireSpace(folder, target);
+                    }
+                    fits = true;
+                } finally {
+                    copy.finish(wanted && fits);
+                }
+            });
         } catch (Exception e) {
             return new DatabaseFiles(target, wanted -> {
                 throw e;

@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,19 @@ class DatabaseFilesTest {
         assertThat(database.open).isTrue();
         assertThat(database.violations).isEmpty();
         assertThat(TallyCluster.list(root)).containsExactly(folder);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "It needs a sparse file")
+    void copyThatWouldFillTheDiskIsReleasedUnwritten() throws IOException {
+        try (var sparse = new RandomAccessFile(folder.resolve("large").toFile(), "rw")) {
+            sparse.setLength(Files.getFileStore(folder).getTotalSpace());
+        }
+        List<Boolean> wanted = new ArrayList<>();
+
+        assertThatThrownBy(() -> written(DatabaseFiles.snapshot(folder, target -> wanted::add)))
+                .hasMessageContaining("Add disk space");
+        assertThat(wanted).containsExactly(false);
     }
 
     private static byte[] written(Snapshot snapshot) throws IOException {
