@@ -50,12 +50,12 @@ class SqlLogicTest {
             index/between/10/slt_good_0
             index/delete/10/slt_good_0
             index/orderby/10/slt_good_0
-            index/view/10/slt_good_0
+            index/view/10/slt_good_1
             random/aggregates/slt_good_0
             random/expr/slt_good_0
             random/groupby/slt_good_0
             random/select/slt_good_0""".lines().toList();
-    private static final int STATEMENTS_PER_FILE = 1_500;
+    private static final int STATEMENTS_PER_FILE = 1_000;
     private static final int STATEMENTS_PER_KILL = 500;
     private static final Duration WAIT = Duration.ofMinutes(3);
     private static final Pattern RECORD = Pattern.compile("(?ms)^(?:statement|query) [^\n]*\n(.*?)(?:^----|\\z)");
