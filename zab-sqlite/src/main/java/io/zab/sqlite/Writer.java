@@ -25,6 +25,10 @@ final class Writer implements AutoCloseable {
 
     private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
 
+    /** FTS5 keeps a setting in memory even after a rollback. It is inserted into the column that has the table's name. */
+    private static final Pattern INDEX_SETTING = Pattern.compile(
+            "\\bINTO\\s*(?:MAIN\\s*\\.\\s*)?([\\w#]+)\\s*\\(\\s*(\\1\\s*,\\s*RANK|RANK\\s*,\\s*\\1)\\s*\\)");
+
     interface Work<T extends @Nullable Object> {
         T run(Command command) throws SQLException;
     }
@@ -304,6 +308,8 @@ final class Writer implements AutoCloseable {
                 case "PRAGMA" -> usesPragma = true;
                 default -> changesSchema |= statement.names().contains("SQLITE_STAT");
             }
+            changesSchema |= statement.names().contains("RANK")
+                    && INDEX_SETTING.matcher(statement.names()).find();
             usesSequences |= statement.names().contains("SQLITE_SEQUENCE");
         }
 

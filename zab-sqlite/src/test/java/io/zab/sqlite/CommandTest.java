@@ -178,6 +178,14 @@ class CommandTest {
     }
 
     @Test
+    void rejectedFullTextSettingDoesNotLastUntilARestart() {
+        db.run("CREATE VIRTUAL TABLE f USING fts5(v); INSERT INTO f VALUES ('a'), ('b'), ('c')");
+        String before = db.run("SELECT rank FROM f('a')");
+        db.run("INSERT INTO f (f, rank) VALUES ('rank', 'bm25(9.0)'); SELECT json('[')");
+        assertThat(db.run("SELECT rank FROM f('a')")).isEqualTo(before);
+    }
+
+    @Test
     void misusedFullTextIndexStopsNoNode() throws IOException {
         db.run("CREATE VIRTUAL TABLE f USING fts5(v, content=t)");
         assertThat(db.run("INSERT INTO f (f, rowid, v) VALUES ('delete', 1, 'first')"))

@@ -72,7 +72,7 @@ class GeneratedSqlTest {
 
     @Test
     void resultsAndRowsEqualPlainSqlite() throws Exception {
-        runSeeds(1, Integer.getInteger("zab.sqlite.seeds", 2));
+        runSeeds(Integer.getInteger("zab.sqlite.first", 1), Integer.getInteger("zab.sqlite.seeds", 2));
     }
 
     @Test
@@ -147,6 +147,8 @@ class GeneratedSqlTest {
         } catch (SQLException e) {
             // The savepoint opens a transaction if the error has ended the first.
             SqlMachine.execute(plain, "SAVEPOINT any; ROLLBACK");
+            // FTS5 would keep a setting that was rolled back until the database is opened again.
+            SqlMachine.execute(plain, "PRAGMA writable_schema = RESET");
             return SqlMachine.REJECTED;
         }
     }
