@@ -39,7 +39,7 @@ final class LeaseDriver {
         BiPredicate<PeerId, ByteBuffer> test = threats.get(record.mount());
         try {
             return test != null && test.test(PeerId.of(record.peer()), record.payload());
-        } catch (RuntimeException e) {
+        } catch (Throwable t) {
             return true; // Waiting is always safe, and one malformed command must not stop every node.
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Renewals on real threads, behind work that takes far longer than any lease unless the test ends it. */
 @Timeout(120)
@@ -30,6 +30,7 @@ class BacklogTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final long THREAT = 1;
+    private static final long UNTESTABLE = 2;
     private static final int STEPS = 4_000;
 
     private final AtomicLong steps = new AtomicLong();
@@ -48,7 +49,7 @@ class BacklogTest {
         @Override
         public Long apply(Long command, Transaction transaction) {
             work();
-            threatened = command == THREAT;
+            threatened = command != 0;
             return command;
         }
 
@@ -72,13 +73,19 @@ class BacklogTest {
 
         @Override
         public Optional<BiPredicate<PeerId, ByteBuffer>> leaseThreats() {
-            return Optional.of((proposer, command) -> command.getLong() == THREAT);
+            return Optional.of((proposer, command) -> {
+                long value = command.getLong();
+                if (value == UNTESTABLE) {
+                    throw new AssertionError("unknown command");
+                }
+                return value == THREAT;
+            });
         }
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void renewalOvertakesCommandsAndReadsButNoThreat(boolean reads) throws Exception {
+    @CsvSource({"false," + THREAT, "true," + THREAT, "true," + UNTESTABLE})
+    void renewalOvertakesCommandsAndReadsButNoThreat(boolean reads, long threat) throws Exception {
         try (TestCluster<Library> cluster = TestCluster.start(1, builder -> {
             Library library = new Library();
             builder.mount(library.mount);
@@ -97,7 +104,7 @@ class BacklogTest {
             assertThat(last).isNotDone();
 
             long before = node.status().lastZxid().value();
-            var unused = library.mount.propose(THREAT, WAIT);
+            var unused = library.mount.propose(threat, WAIT);
             cluster.await(() -> node.status().committedZxid().value() > before);
             CompletableFuture<Boolean> sawThreat =
                     library.host.leaseBarrier(LEASE).thenApply(zxid -> library.threatened);
