@@ -41,7 +41,7 @@ public interface ClusterAdmin {
 
     /**
      * Returns why this node may be unable to send a full copy of its {@linkplain OnDiskState database} to a new node, or null. The last
-     * copy failed, {@code sync} or {@code writeTo} hangs, or the disk lacks space. The node still serves.
+     * copy failed, {@code sync} or {@code writeTo} hangs, the disk lacks space, or its rows differ from a majority's. The node still serves.
      */
     default @Nullable String fullCopyProblem() {
         return null;

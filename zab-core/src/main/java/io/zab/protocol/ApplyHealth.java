@@ -19,7 +19,10 @@ final class ApplyHealth {
     /** The priority of a peer that cannot write a full copy of its database (rule D9). */
     static final int CANNOT_EXPORT = RECOVERED + 1;
 
-    static final int HEALTHY = CANNOT_EXPORT + 1;
+    /** The priority of a peer whose rows differ from a majority's. It sends a full copy only if no healthy voter can. */
+    static final int OTHER_ROWS = CANNOT_EXPORT + 1;
+
+    static final int HEALTHY = OTHER_ROWS + 1;
 
     /** How long a peer announces {@link #RECOVERED}, as a multiple of the disk-stall limit. */
     private static final int COOL_DOWN = 30;
@@ -29,6 +32,7 @@ final class ApplyHealth {
     private long lastStalledAt;
     private int priority;
     private @Nullable String exportProblem;
+    private boolean otherRows;
     private long exportWantedUntil = Long.MIN_VALUE;
 
     ApplyHealth(PeerContext context) {
@@ -61,7 +65,7 @@ final class ApplyHealth {
     }
 
     int priority() {
-        int ceiling = exportProblem == null ? priority : CANNOT_EXPORT;
+        int ceiling = exportRank() == HEALTHY ? priority : exportRank();
         return Math.min(priority, context.catchUp.isActive() ? RECOVERED : ceiling);
     }
 
@@ -72,16 +76,33 @@ final class ApplyHealth {
         return changed;
     }
 
+    /** Like {@link #report}. */
+    boolean reportRows(boolean differ) {
+        boolean changed = differ != otherRows;
+        otherRows = differ;
+        return changed;
+    }
+
+    /** Ranks this peer as the sender of a full copy. */
+    int exportRank() {
+        return exportProblem != null ? CANNOT_EXPORT : otherRows ? OTHER_ROWS : HEALTHY;
+    }
+
+    boolean hasOtherRows() {
+        return otherRows;
+    }
+
     /** A sender has found no export for its receiver. */
     void onExportWanted() {
         exportWantedUntil = context.protocolNanos
                 + context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Returns why a leader should give way to a {@link #HEALTHY} voter; null if no receiver waits in vain. */
+    /** Returns why a leader should give way to a voter above its {@link #exportRank}; null if no receiver waits in vain. */
     @Nullable
     String exportReason() {
-        return context.protocolNanos < exportWantedUntil ? exportProblem : null;
+        String reason = exportRank() == OTHER_ROWS ? "this node's rows differ from those of a majority" : exportProblem;
+        return context.protocolNanos < exportWantedUntil ? reason : null;
     }
 
     /** Returns why a leader should transfer leadership; null if it need not. */

@@ -14,6 +14,7 @@ import io.zab.message.SyncPlan;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class HistorySender {
     /** Receivers recognise this rejection by its text, which all versions send. */
     static final String NO_SNAPSHOT = "there is no snapshot to send";
 
+    /** In follower timeouts. A voter that seems healthy may never manage to take over. */
+    private static final int WITHHOLD_TIMEOUTS = 30;
+
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
 
     private record Sent(Zxid end, int bytes, int weight, long atNanos) {}
@@ -59,6 +63,7 @@ final class HistorySender {
     /** The window under which records were last sent or read. */
     private long usedWindowBytes;
 
+    private BooleanSupplier withheld = () -> false;
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
     /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
@@ -312,8 +317,18 @@ final class HistorySender {
 
     // ---- snapshot
 
+    /** Makes the receiver wait for its snapshot while the condition holds, so that another voter can take over (rule D9). */
+    void withholdSnapshotWhile(BooleanSupplier condition) {
+        long until = context.protocolNanos + WITHHOLD_TIMEOUTS * context.settings.timings().followerTimeout().toNanos();
+        withheld = () -> context.protocolNanos < until && condition.getAsBoolean();
+    }
+
     private void openSnapshot() {
         mode = Mode.OPENING_SNAPSHOT;
+        if (withheld.getAsBoolean()) {
+            onSnapshotOpened(new ReadResult.ExportPending());
+            return;
+        }
         context.logReads.submit(new ReadOp.OpenSnapshot(), this::onSnapshotOpened);
     }
 

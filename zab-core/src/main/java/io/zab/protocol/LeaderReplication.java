@@ -58,6 +58,8 @@ final class LeaderReplication {
     private void startSender(FollowerProgress session, long epoch) {
         Message.AckEpoch ack = Objects.requireNonNull(session.ackEpoch);
         HistorySender sender = new HistorySender(context, session.peer, session.session, epoch, () -> session.credit);
+        sender.withholdSnapshotWhile(() -> context.applyHealth.hasOtherRows()
+                && followers.all().stream().anyMatch(other -> other != session && isHealthySource(other)));
         String refusal = sender.withheldReason(ack.range(), ack.commits());
         if (refusal != null) {
             if (!followers.isObserver(session)) {
@@ -197,5 +199,12 @@ final class LeaderReplication {
                 sender.sendCommit();
             }
         }
+    }
+
+    private boolean isHealthySource(FollowerProgress session) {
+        return session != followers.own()
+                && followers.isVoter(session)
+                && (session.sender == null || !session.sender.isSendingSnapshot())
+                && context.links.applyRank(session.peer) == ApplyHealth.HEALTHY;
     }
 }

@@ -435,7 +435,7 @@ final class Leading extends PeerRole {
         return session != followers.own()
                 && followers.isVoter(session)
                 && session.match.equals(context.history.last())
-                && context.links.applyRank(session.peer) == ApplyHealth.HEALTHY;
+                && context.links.applyRank(session.peer) > context.applyHealth.exportRank();
     }
 
     @Override

@@ -412,6 +412,13 @@ public final class Peer {
         }
     }
 
+    /** Reports whether the rows of this node's database differ from those of a majority (rule C12). */
+    public void setOtherRows(boolean differ) {
+        if (context.applyHealth.reportRows(differ) && role.role() != Role.STOPPED) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
     /** Reports whether the application's state is considered wrong. The peer then sends its log, but no snapshot (rule C7). */
     public void setOutOfService(boolean outOfService) {
         context.outOfService = outOfService;

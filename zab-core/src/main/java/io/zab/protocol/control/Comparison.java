@@ -158,6 +158,23 @@ final class Comparison {
         return differences;
     }
 
+    /** Returns whether a majority shares other rows than the node's, or {@code before} if this comparison does not show it. */
+    boolean hasOtherRows(PeerId node, boolean before) {
+        for (var entry : digests.entrySet()) {
+            Map<PeerId, Digest> all = entry.getValue();
+            Digest own = all.get(node);
+            if (own != null && own.contents() == Contents.ROWS && (own.version() == 0 || isFull())) {
+                var sides = own.version() == 0 ? sides(all) : sides(rowsOf(entry.getKey(), all), Digest::snapshotHash);
+                return sides.stream()
+                        .filter(side -> isMajority(side.stream()))
+                        .findAny()
+                        .map(majority -> !majority.contains(node))
+                        .orElse(before && !all.keySet().containsAll(voters));
+            }
+        }
+        return before;
+    }
+
     /** An older node hashes its rows alike, so it is included once a newer one states that this is a database. */
     private static Map<PeerId, Digest> rowsOf(Subject subject, Map<PeerId, Digest> all) {
         Map<PeerId, Digest> rows = new TreeMap<>(all);

@@ -56,6 +56,7 @@ public final class ReplicaControl {
             new Comparison(Zxid.NONE, new Compare(Zxid.NONE, false, false, false), Collections.emptySet());
     private long beganNanos;
     private boolean unpublished;
+    private volatile boolean otherRows;
 
     // The last published comparison.
     private volatile @Nullable ReplicaComparison latest;
@@ -104,6 +105,7 @@ public final class ReplicaControl {
 
     /** Reports that a snapshot has replaced the state. */
     public synchronized void restored() {
+        otherRows = false;
         phase = Phase.REPLAYING;
     }
 
@@ -184,6 +186,7 @@ public final class ReplicaControl {
 
     private void onReported(PeerId from, Reported report, PeerMembers members) {
         current.add(from, report);
+        otherRows = current.hasOtherRows(self, otherRows);
         if (phase != Phase.COMPARING) {
             return;
         }
@@ -311,6 +314,11 @@ public final class ReplicaControl {
 
     public boolean isReplaying() {
         return phase == Phase.REPLAYING;
+    }
+
+    /** Returns whether the rows of this node's database are known to differ from those of a majority (rule C12). */
+    public boolean hasOtherRows() {
+        return otherRows;
     }
 
     public synchronized Standing standing() {

@@ -70,6 +70,10 @@ public final class CheckRequests {
         }
     }
 
+    public boolean hasOtherRows() {
+        return checks.hasOtherRows();
+    }
+
     public @Nullable ReplicaComparison latest() {
         return checks.latest();
     }

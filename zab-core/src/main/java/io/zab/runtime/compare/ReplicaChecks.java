@@ -143,6 +143,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             control.snapshotIntervalPassed();
         }
         replaced = false;
+        boolean hadOtherRows = control.hasOtherRows();
         for (Received each : inBatch) {
             if (!(replaced && each.record instanceof Repair)) {
                 control.applied(each.from, each.record, position, members(), System.nanoTime());
@@ -152,6 +153,9 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             }
         }
         inBatch.clear();
+        if (hadOtherRows != control.hasOtherRows()) {
+            context.machines().database().dropExport(); // In both directions, it may hold the wrong rows.
+        }
         checkCaughtUp();
         return replaced;
     }
