@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The digests at one log position, and what follows from them. Not thread-safe. */
 final class Comparison {
@@ -39,6 +40,9 @@ final class Comparison {
     /** The last earlier position at which a replica agreed with a majority, or with all others. */
     private final Map<Replica, Zxid> agreed = new LinkedHashMap<>();
 
+    /** Like {@link #agreed}, for the scans of a database. */
+    private final Map<Replica, Zxid> rowsAgreed = new LinkedHashMap<>();
+
     private List<Difference> earlierRows = List.of();
 
     Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
@@ -53,18 +57,25 @@ final class Comparison {
         Comparison next = new Comparison(at, compare, nextVoters);
         next.earlierRows = rowDifferences();
         next.agreed.putAll(agreed);
-        next.agreed
-                .keySet()
-                .removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
+        next.rowsAgreed.putAll(rowsAgreed);
+        for (Map<Replica, Zxid> each : List.of(next.agreed, next.rowsAgreed)) {
+            each.keySet().removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
+        }
         digests.forEach((subject, all) -> {
-            for (List<PeerId> side : sides(all)) {
-                if (isMajority(side.stream().filter(this::isInService))
-                        || (side.size() > 1 && side.size() == all.size())) {
-                    side.forEach(node -> next.agreed.put(new Replica(subject.id, node), position));
-                }
+            recordAgreement(next.agreed, subject.id, sides(all));
+            if (isFull()) {
+                recordAgreement(next.rowsAgreed, subject.id, sides(rowsOf(subject, all), Digest::snapshotHash));
             }
         });
         return next;
+    }
+
+    private void recordAgreement(Map<Replica, Zxid> positions, int mount, List<List<PeerId>> sides) {
+        for (List<PeerId> side : sides) {
+            if (isMajority(side.stream().filter(this::isInService)) || (side.size() > 1 && sides.size() == 1)) {
+                side.forEach(node -> positions.put(new Replica(mount, node), position));
+            }
+        }
     }
 
     void add(PeerId node, Digest digest) {
@@ -99,25 +110,28 @@ final class Comparison {
     }
 
     Zxid votersAgreedAt(int mount) {
-        return agreedAt(mount, voters).reduce(Zxid::min).orElse(Zxid.NONE);
+        return agreedAt(agreed, mount, voters).reduce(Zxid::min).orElse(Zxid.NONE);
     }
 
-    private Stream<Zxid> agreedAt(int mount, Collection<PeerId> nodes) {
-        return nodes.stream().map(node -> agreed.getOrDefault(new Replica(mount, node), Zxid.NONE));
+    private static Stream<Zxid> agreedAt(Map<Replica, Zxid> positions, int mount, Collection<PeerId> nodes) {
+        return nodes.stream().map(node -> positions.getOrDefault(new Replica(mount, node), Zxid.NONE));
+    }
+
+    private @Nullable Zxid lastAgreed(Map<Replica, Zxid> positions, int mount, List<List<PeerId>> sides) {
+        Zxid last = sides.stream()
+                .map(side -> agreedAt(positions, mount, side).reduce(Zxid.NONE, Zxid::max))
+                .reduce(position, Zxid::min);
+        return last.equals(Zxid.NONE) ? null : last;
     }
 
     ReplicaComparison result(Set<PeerId> observers) {
         Set<PeerId> checked = new TreeSet<>(reports.keySet());
-        checked.removeIf(node -> !hasAllDigests(node));
+        checked.removeIf(node -> !hasAllDigests(node) || lacksDatabase(node));
         List<Difference> differences = new ArrayList<>();
         digests.forEach((subject, all) -> {
             List<List<PeerId>> sides = sides(all);
             if (sides.size() > 1) {
-                Zxid last = sides.stream()
-                        .map(side -> agreedAt(subject.id, side).reduce(Zxid.NONE, Zxid::max))
-                        .reduce(position, Zxid::min);
-                differences.add(new Difference(
-                        subject.mount, sides, last.equals(Zxid.NONE) ? null : last, subject.version > 0));
+differences.add(new Difference(subject.mount, sides, lastAgreed(agreed, subject.id, sides), subject.version > 0));
             }
             if (!isMostCommonVersion(subject)) {
                 checked.removeAll(all.keySet());
@@ -152,10 +166,45 @@ final class Comparison {
                             .distinct()
                             .count()
                     > sides(rows).size()) {
-                differences.add(new Difference(subject.mount, sides(rows, Digest::snapshotHash), null, false));
+                List<List<PeerId>> sides = sides(rows, Digest::snapshotHash);
+differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subject.id, sides), false));
             }
         });
+        earlierRows.forEach(earlier -> keepUnscanned(earlier, differences));
         return differences;
+    }
+
+    /** Keeps the nodes of an earlier difference that this scan has missed. Any node of the largest side stands for that side. */
+    private void keepUnscanned(Difference earlier, List<Difference> differences) {
+        Map<PeerId, Digest> scanned = new TreeMap<>();
+        digests.forEach((subject, all) -> {
+            if (subject.mount.equals(earlier.mount())) {
+                scanned.putAll(all);
+            }
+        });
+        List<PeerId> largest = Collections.max(earlier.sides(), Comparator.comparingInt(List::size));
+        List<List<PeerId>> missed = earlier.sides().stream()
+                .filter(side -> !side.equals(largest) || side.stream().noneMatch(scanned::containsKey))
+                .map(side -> side.stream()
+                        .filter(node -> !scanned.containsKey(node) && (voters.contains(node) || hasReported(node)))
+                        .toList())
+                .filter(side -> !side.isEmpty())
+                .toList();
+        List<List<PeerId>> sides = new ArrayList<>(sides(scanned, Digest::snapshotHash));
+        sides.addAll(missed);
+        if (!missed.isEmpty() && sides.size() > 1) {
+            differences.removeIf(found -> found.mount().equals(earlier.mount()));
+            differences.add(new Difference(earlier.mount(), sides, earlier.lastAgreed(), false));
+        }
+    }
+
+    /** Returns whether others have reported a database of which the node has no digest. */
+    boolean lacksDatabase(PeerId node) {
+        return digests.entrySet().stream()
+                .filter(entry -> isMostCommonVersion(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .anyMatch(all -> !all.containsKey(node)
+                        && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
     }
 
     /** Returns whether a majority shares other rows than the node's, or {@code before} if this comparison does not show it. */

@@ -294,6 +294,13 @@ public final class ReplicaControl {
     private void publish(PeerMembers members) {
         unpublished = false;
         ReplicaComparison result = current.result(members.observers());
+        if (latest == null
+                && !current.isFull()
+                && result.differences().isEmpty()
+                && !members.voters().contains(self)
+                && current.lacksDatabase(self)) {
+            return; // The voters may know of different rows from a scan that this observer has not seen.
+        }
         if (latest != null
                 && current.rowDifferences().containsAll(result.differences())
                 && latest.differences().stream().anyMatch(earlier -> current.omits(earlier, members.observers()))) {
