@@ -149,7 +149,7 @@ public final class StateRepair {
         int ownFormat = context.machines().snapshotFormat();
         MountedDatabase database = context.machines().database();
         String kept;
-        String folder = "";
+        boolean keepsFolder = false;
         try {
             kept = keep(header, ownFormat, context.machines()::snapshot, cancel);
         } catch (ExecutionException unreadable) {
@@ -164,9 +164,10 @@ public final class StateRepair {
             endViews(cancel);
             ownFormat = Checkpoint.SNAPSHOT_FORMAT;
             kept = keep(header, ownFormat, group -> context.machines().checkpoint(group, database::reference), cancel);
-            folder = " and " + database.keepFolder();
+            keepsFolder = true;
         }
         endViews(cancel);
+        String folder = keepsFolder ? " and " + database.keepFolder() : "";
         Consumer<String> warnings = text -> scope.log().warn(text, null);
         database.beginRepair();
         try {

@@ -101,7 +101,7 @@ final class StateFolders implements Database {
         return folder;
     }
 
-    /** Makes {@link #delete} rename the folder instead, also after a crash. Returns its later path. */
+    /** Makes {@link #delete} rename the folder instead, also after a crash, unless it is opened again. Returns its later path. */
     Path keep(UUID folder) throws IOException {
         try (FileDisk disk = new FileDisk(root)) {
             disk.open(folder + KEEP_SUFFIX, true).close();
@@ -175,6 +175,7 @@ final class StateFolders implements Database {
 
     @Override
     public byte @Nullable [] open(UUID folder) throws IOException {
+        Files.deleteIfExists(root.resolve(folder + KEEP_SUFFIX)); // A repair has failed, or a crash has ended it.
         byte[] bookmark = state.open(path(folder));
         needed = bookmark == null ? null : folder;
         return bookmark;
