@@ -8,6 +8,7 @@ public interface VersionedSchema extends OnDiskState {
     /**
      * Brings the schema to a mount version that has just become active. The rules of {@code apply} hold: it must be deterministic, only
      * {@link #commit} stores its changes, and an exception stops the node. It is not called for a restored snapshot.
+     * A salvage that loses commands calls it once at its end, with the active version and the current time.
      *
      * @param version may skip versions. Store it in the database, and ignore a version that is not higher than the stored one
      * @param activation the position and time of the activation. Its payload is opaque

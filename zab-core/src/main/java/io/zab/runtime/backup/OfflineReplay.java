@@ -18,8 +18,11 @@ import io.zab.storage.StoredHistory;
 import io.zab.storage.disk.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -122,7 +125,22 @@ final class OfflineReplay implements AutoCloseable {
         if (start.missed() != null) {
             readLog(start.missed(), base.zxid(), this::applyToDatabase, machines.database()::afterBatch);
         }
-        return readLog(history, end, this::apply, machines.database()::afterBatch);
+        Applier applier = readLog(history, end, this::apply, machines.database()::afterBatch);
+        if (start.lossy()) {
+            migrateSchema(applier.place());
+        }
+        return applier;
+    }
+
+    /** The lost records may include an activation, which no node would repeat for a restored backup. */
+    private void migrateSchema(Place end) {
+        Objects.requireNonNull(database).thaw();
+        try {
+            machines.migrateDatabase(new Transaction(end.zxid(), PeerId.of(1), Instant.now(), ByteBuffer.allocate(0)));
+        } catch (RuntimeException e) {
+            throw failures.of("migrate the schema", e, "");
+        }
+        machines.database().afterBatch(end);
     }
 
     void restore(Zxid zxid, int format, SnapshotRestore.Access<InputStream> state) throws IOException {

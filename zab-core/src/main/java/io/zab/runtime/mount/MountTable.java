@@ -107,6 +107,15 @@ public final class MountTable {
         }
     }
 
+    /** Brings the schema of a database that may have missed an activation to the active version. */
+    public void migrateDatabase(Transaction activation) {
+        MountSpec mount = mounts.get(database.mount());
+        MountVersion version = active.get(database.mount());
+        if (mount != null && version != null && mount.machine() instanceof VersionedSchema schema && database.admits(activation)) {
+            schema.migrateSchema(version.version(), activation);
+        }
+    }
+
     private void countInput(int id, long bytes) {
         if (id <= APPLICATION_ID_MAX) {
             inputBytes[id] += bytes;

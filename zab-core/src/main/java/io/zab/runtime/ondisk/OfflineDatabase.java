@@ -97,6 +97,11 @@ public final class OfflineDatabase implements MountedDatabase, AutoCloseable {
         frozen = true;
     }
 
+    /** Ends {@link #freeze}. */
+    public void thaw() {
+        frozen = false;
+    }
+
     @Override
     public int mount() {
         return mount;

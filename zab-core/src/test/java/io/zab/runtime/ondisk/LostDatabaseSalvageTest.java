@@ -8,6 +8,8 @@ import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DataDirectoryException;
 import io.zab.Mount;
+import io.zab.Transaction;
+import io.zab.VersionedSchema;
 import io.zab.Zxid;
 import io.zab.runtime.ondisk.TallyCluster.Add;
 import java.io.DataInput;
@@ -270,5 +272,45 @@ class LostDatabaseSalvageTest {
 
         assertThatThrownBy(() -> Backups.salvage(directory, null, mounts(new Tally()), backup))
                 .hasMessageContaining("as acceptLossAfter");
+    }
+
+    private static final class WithSchema extends Tally implements VersionedSchema {
+        int schema;
+        int committedSchema;
+
+        @Override
+        public int latestSchemaVersion() {
+            return 2;
+        }
+
+        @Override
+        public void migrateSchema(int version, Transaction activation) {
+            schema = version;
+        }
+
+        @Override
+        public void commit(byte[] bookmark) {
+            super.commit(bookmark);
+            committedSchema = schema;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lossySalvageMigratesTheSchemaToTheActiveVersion(boolean missing) throws IOException {
+        run(2);
+        version = 2;
+        run(4);
+        Files.write(stored(), atCheckpoints.get(1));
+        purgeUpTo(positions.get(3));
+        if (missing) {
+            Files.delete(stored());
+        }
+        WithSchema database = new WithSchema();
+
+        Backups.salvage(directory, null, mounts(database), backup, missing ? Zxid.NONE : positions.get(1));
+
+        assertThat(database.committedSchema).isEqualTo(2);
+        assertHolds(backup, missing ? 0 : 3, total);
     }
 }
