@@ -52,7 +52,7 @@ public record ReplicaComparison(
                             : ", which last agreed at " + lastAgreed)
                     + (ownDigest
                             ? ""
-                            : " (their snapshots or rows differ. Equal states can also write different bytes, for example from a HashMap, an unsorted query or a new format; to rule that out, sort a database's rows, or implement replicaDigest() for a state on the heap)");
+                            : " (their snapshots or rows differ. Look for a write outside apply, corrupt files, or unsorted output or a new format in replicaContents() or snapshot())");
         }
     }
 

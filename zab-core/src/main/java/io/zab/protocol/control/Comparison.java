@@ -278,6 +278,14 @@ differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subj
         return isInService(node) && !isInMinority(node) && !lacksRows(node) ? Verdict.UNDISPUTED : Verdict.DOUBTFUL;
     }
 
+    /** Returns why the verdict on a node that has reported allows no copy, as the predicate of a sentence. */
+    String objectionTo(PeerId node) {
+        if (!isInService(node)) {
+            return "is out of service";
+        }
+        return lacksRows(node) ? "cannot read its rows" : "is in the minority";
+    }
+
     /** Returns the verdicts on the nodes that have reported. */
     Map<PeerId, Verdict> verdicts() {
         Map<PeerId, Verdict> verdicts = new TreeMap<>();

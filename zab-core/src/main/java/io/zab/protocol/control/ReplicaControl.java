@@ -62,6 +62,7 @@ public final class ReplicaControl {
     private volatile @Nullable ReplicaComparison latest;
     private @Nullable ReplicaComparison latestFull;
     private Map<PeerId, Verdict> verdicts = Collections.emptyMap();
+    private final Map<PeerId, String> objections = new TreeMap<>();
     private Zxid lastForced = Zxid.NONE;
 
     /**
@@ -309,6 +310,8 @@ public final class ReplicaControl {
         effects.compared(latest, result);
         if (current.isFull()) {
             verdicts = current.verdicts();
+            objections.clear();
+            verdicts.keySet().forEach(node -> objections.put(node, current.objectionTo(node)));
             latestFull = result;
         }
         if (current.forced && awaited.stream().allMatch(current::hasReported)) {
@@ -339,6 +342,11 @@ public final class ReplicaControl {
     /** Returns whether the latest comparison lets a repair copy this node's state. */
     public synchronized boolean allowsCopyFrom(PeerId node) {
         return verdicts.getOrDefault(node, Verdict.DOUBTFUL).allowsCopy();
+    }
+
+    /** Returns why {@link #allowsCopyFrom} is false, as the predicate of a sentence. */
+    public synchronized String objectionTo(PeerId node) {
+        return objections.getOrDefault(node, "was not compared");
     }
 
     public synchronized Zxid votersAgreedAt(int mount) {

@@ -66,13 +66,18 @@ final class ExportWriter {
             if (exports.fail(t) && !job.isCancelled()) {
                 log.warn(
                         "the full copy at " + header.zxid()
-                                + " could not be written, so another voter must send it. The copy needs free space for"
-                                + " the whole state. Check the disk, snapshot() and writeTo; this node retries",
+                                + " could not be written, so another voter must send it. " + advise(t) + "; this node retries",
                         t);
             }
         } finally {
             files.users().leave();
         }
+    }
+
+    static String advise(Throwable failure) {
+        return String.valueOf(failure.getMessage()).startsWith(StateMachineRunner.SNAPSHOT_FAILED)
+                ? "Fix the cause of the exception in snapshot()"
+                : "The copy needs free space for the whole state. Check the disk and writeTo";
     }
 
     /** Runs once per MiB. */

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Calls the application's state machine and wraps its failures in explanatory exceptions. Confined to the apply thread.
  */
 public final class StateMachineRunner {
+    static final String SNAPSHOT_FAILED = "snapshot() failed: ";
+
     private static final long VIEW_WARNING_SECONDS = 30;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -109,7 +111,7 @@ public final class StateMachineRunner {
             return Objects.requireNonNull(machines.snapshot(group), "it returned null");
         } catch (Throwable t) {
             return out -> {
-                throw new IOException("snapshot() failed: " + t, t);
+                throw new IOException(SNAPSHOT_FAILED + t, t);
             };
         }
     }

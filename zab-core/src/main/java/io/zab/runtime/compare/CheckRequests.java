@@ -114,7 +114,7 @@ public final class CheckRequests {
                         throw new IOException(describeBusy(List.of(source)));
                     }
                     throw new IOException(
-                            "node " + source + " is out of service or in the minority, or its rows cannot be read: "
+                            "node " + source + " " + checks.objectionTo(source) + ": "
                                     + before
                                     + ". Check the order of the ids. If its state is the right one, force the repair (--force, force=true or ClusterAdmin.forceRepair)");
                 }
@@ -135,6 +135,9 @@ public final class CheckRequests {
             } catch (IOException e) {
                 throw new OutcomeUnknownException("The repair of node " + node + " began, but " + e.getMessage()
                         + ". Read its log and compare the replicas; it is safe to repeat");
+            }
+            if (error.startsWith("node " + source + StateTransfer.NO_STATE)) {
+                throw new IOException(error + ". Repair from another node, or fix node " + source);
             }
             throw new IOException(error + ". Its log has the details. If its own files are the cause, "
                     + StateMachineFailure.REPLACE_DIRECTORY);

@@ -1,6 +1,7 @@
 package io.zab.runtime.compare;
 
 import io.zab.DataDirectoryException;
+import io.zab.OnDiskState;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.Zxid;
@@ -326,9 +327,19 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         } else if (before == null || !before.differences().equals(result.differences())) {
             scope.log()
                     .warn(
-                            "replicas differ: " + result
-                                    + ". Check that apply and the digest are deterministic and the same on all nodes, then repair the wrong ones",
+                            "replicas differ: " + result + advise(result),
                             null);
         }
+    }
+
+    private String advise(ReplicaComparison result) {
+        if (result.differences().stream().anyMatch(ReplicaComparison.Difference::ownDigest)) {
+            return ". Check that apply and the digest are deterministic and the same on all nodes, then repair the wrong ones";
+        }
+        boolean onHeap = context.machines().machines(false).stream()
+                .filter(machine -> !(machine.state() instanceof OnDiskState))
+                .anyMatch(machine -> result.differences().stream().anyMatch(it -> it.mount().equals(machine.mount().name())));
+        return (onHeap ? ". A HashMap can write equal states differently; implement replicaDigest() to rule that out" : "")
+                + ". Check that apply is deterministic and the same on all nodes, then repair the wrong ones";
     }
 }

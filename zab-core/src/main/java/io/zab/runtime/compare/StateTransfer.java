@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the sender may start later. A lost chunk fails the transfer. A node takes part in one transfer at a time.
  */
 public final class StateTransfer {
+    static final String NO_STATE = " sent no state: ";
+
     private static final int CHUNK_BYTES = 32 << 10;
     private static final long REPEAT_MILLIS = 200;
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -58,7 +60,7 @@ public final class StateTransfer {
             byte[] bytes = new byte[note.bytes().remaining()];
             note.bytes().get(bytes);
             if (note.step() == Step.FAILED) {
-                throw new IOException("node " + peer + " sent no state: " + new String(bytes, StandardCharsets.UTF_8));
+                throw new IOException("node " + peer + NO_STATE + new String(bytes, StandardCharsets.UTF_8));
             }
             return note.step() == Step.END ? null : bytes;
         }

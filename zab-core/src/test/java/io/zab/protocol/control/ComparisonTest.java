@@ -99,6 +99,46 @@ class ComparisonTest {
         assertThat(differing()).isEmpty();
     }
 
+    private void rows(long... hashes) {
+        for (int i = 0; i < hashes.length; i++) {
+            comparison.add(PeerId.of(i + 1), new Digest(comparison.position, 1, "sum", 1, 0, 7, hashes[i], Zxid.NONE, Contents.ROWS));
+            setStanding(i + 1, Standing.SERVING);
+        }
+    }
+
+    @Test
+    void scanWithoutTheWrongNodeKeepsItsDifference() {
+        rows(0, 0, 1);
+        nextComparison();
+        rows(2, 2);
+        assertThat(differing()).containsExactly(THIRD);
+    }
+
+    @Test
+    void scanWithoutOneNodeOfTheMajorityClearsADifference() {
+        rows(1, 0, 0);
+        nextComparison();
+        rows(2, 2);
+        assertThat(differing()).isEmpty();
+    }
+
+    @Test
+    void differenceOfRowsNamesTheLastScanThatAgreed() {
+        rows(0, 0, 0);
+        comparison = comparison.next(Zxid.of(1, 2), new CheckRecord.Compare(Zxid.NONE, false, false, false), VOTERS);
+        rows(0, 0, 0);
+        nextComparison();
+        rows(0, 0, 1);
+        assertThat(comparison.rowDifferences().get(0).lastAgreed()).isEqualTo(Zxid.of(1, 1));
+    }
+
+    @Test
+    void observerWithoutTheDatabaseIsUnchecked() {
+        rows(0, 0, 0);
+        comparison.add(PeerId.of(4), new Reported(comparison.position, 0, Standing.SERVING));
+        assertThat(comparison.result(Set.of()).unchecked()).containsExactly(PeerId.of(4));
+    }
+
     @Test
     void majorityOutvotesTheMinority() {
         hashes(7, 7, 8);
@@ -161,7 +201,7 @@ class ComparisonTest {
         report(2, 0, 0, 7, 7);
         report(3, 0, 0, 8, 8);
         assertThat(outvoted()).isEmpty();
-        assertThat(comparison.result(Set.of()).toString()).contains("[1, 2] and [3]", "HashMap");
+        assertThat(comparison.result(Set.of()).toString()).contains("[1, 2] and [3]", "unsorted");
         assertThat(comparison.verdict(THIRD)).isEqualTo(Verdict.SNAPSHOT_DIFFERS);
     }
 

@@ -128,7 +128,7 @@ class ExportWriterTest {
         String stalled = null;
         for (int i = 0; i < minutes; i++) {
             now += MINUTE.toNanos();
-            stalled = monitor.check(now);
+            stalled = monitor.check(false, now);
         }
         return stalled;
     }
@@ -192,7 +192,14 @@ class ExportWriterTest {
     void databaseLargerThanTheFreeSpaceOnlyWarns() {
         databaseBytes = Long.MAX_VALUE;
 
-        assertThat(monitor.check(now)).isNull();
+        assertThat(monitor.check(false, now)).isNull();
         assertThat(board.copyProblem()).contains("may not fit");
+    }
+
+    @Test
+    void exceptionInSnapshotGetsNoAdviceOnDiskSpace() {
+        assertThat(ExportWriter.advise(new IOException(StateMachineRunner.SNAPSHOT_FAILED + "no such column")))
+                .doesNotContain("space", "disk");
+        assertThat(ExportWriter.advise(new IOException("No space left on device"))).contains("free space");
     }
 }

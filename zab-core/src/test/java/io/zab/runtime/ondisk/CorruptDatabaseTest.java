@@ -136,9 +136,52 @@ class CorruptDatabaseTest {
 
         assertThat(compare(good, WAIT).differingFrom(PeerId.of(good))).containsExactly(PeerId.of(bad));
         assertAllServe();
-        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("in the minority");
+        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("is in the minority: ").hasMessageContaining("a write outside apply").hasMessageNotContainingAny("HashMap", "replicaDigest");
         assertThat(repair(bad, good, WAIT).toString()).endsWith("nodes [1, 2, 3] agree");
         assertThat(database.row).isZero();
+    }
+
+    /** Changes a row of the leader, lets a scan find it, and returns the leader's id. */
+    private int corruptLeader() {
+        cluster.purgeLog();
+        int leader = cluster.leader();
+        ((Rows) cluster.tallies.get(leader)).row = 1;
+        compare(leader, WAIT);
+        ZabNode node = cluster.nodes.get(leader);
+        cluster.await("health shows it", () -> node.health().ready().reason().contains("rows differed"));
+        return leader;
+    }
+
+    private Rows replace(int id) throws IOException {
+        cluster.stop(id);
+        FolderTree.delete(cluster.directory(id));
+        Rows rows = new Rows();
+        cluster.start(id, rows, builder -> {});
+        cluster.assertComplete(id);
+        assertThat(rows.restores).hasPositiveValue();
+        return rows;
+    }
+
+    @Test
+    @Tag("integration")
+    void leaderWithOtherRowsLetsAHealthyVoterSendTheCopy() throws IOException {
+        int leader = corruptLeader();
+        int replaced = leader % 3 + 1;
+
+        assertThat(replace(replaced).row).isZero();
+
+        assertThat(repair(leader, replaced, WAIT).differences()).isEmpty();
+        cluster.await("health is clear", () -> cluster.nodes.get(leader).admin().fullCopyProblem() == null);
+    }
+
+    @Test
+    @Tag("integration")
+    void voterWithOtherRowsSendsTheCopyIfNoOtherCan() throws IOException {
+        int replaced = corruptLeader() % 3 + 1;
+        database = (Rows) cluster.tallies.get(replaced % 3 + 1);
+        breakMethod("snapshot");
+
+        assertThat(replace(replaced).row).isOne();
     }
 
     @ParameterizedTest
@@ -148,9 +191,9 @@ class CorruptDatabaseTest {
         breakMethod(method);
         database.readOnlyFolder = database.folder;
         assertThat(compare(good, WAIT).unchecked()).containsExactly(PeerId.of(bad));
-        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("its rows cannot be read");
+        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("cannot read its rows").hasMessageNotContaining("minority");
         assertThatThrownBy(cluster.nodes.get(good).admin().forceRepair(PeerId.of(good), PeerId.of(bad), WAIT)::join)
-                .hasMessageContaining("sent no state: a bad page");
+                .hasMessageContaining("sent no state: a bad page").hasMessageContaining("Repair from another node").hasMessageNotContaining("empty data directory");
         cluster.awaitReady(good);
 
         assertThat(repair(bad, good, WAIT).toString()).endsWith("nodes [1, 2, 3] agree");
@@ -172,6 +215,7 @@ class CorruptDatabaseTest {
 
         assertAllServe();
         assertThat(cluster.databases(bad)).containsExactly(before);
+        assertThat(Path.of(before + ".keep")).doesNotExist();
     }
 
     @Test

@@ -294,7 +294,7 @@ class ReplicaRepairTest {
         corrupt(3);
         assertThatThrownBy(() -> repair(1, 3))
                 .hasCauseInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("node 3 is out of service or in the minority");
+                .hasMessageFindingMatch("node 3 is (out of service|in the minority): ");
         assertThat(cluster.get(1).total).isEqualTo(2);
 
         assertThat(force(1, 3).differingFrom(PeerId.of(3))).containsExactly(PeerId.of(2));
