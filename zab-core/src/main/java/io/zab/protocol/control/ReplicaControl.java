@@ -106,8 +106,12 @@ public final class ReplicaControl {
 
     /** Reports that a snapshot has replaced the state. */
     public synchronized void restored() {
-        otherRows = false;
         phase = Phase.REPLAYING;
+    }
+
+    /** Reports what is stored about the rows of a database that was just opened or restored. */
+    public synchronized void databaseOpened(boolean hasOtherRows) {
+        otherRows = hasOtherRows;
     }
 
     /** Reports that the source's state has replaced this node's. */

@@ -82,6 +82,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         } catch (IOException e) {
             throw new DataDirectoryException(context.disk().describe() + " cannot be read: " + e, e);
         }
+        control.databaseOpened(context.machines().database().hasOtherRows());
         publishService();
     }
 
@@ -124,6 +125,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     public void onRestore() {
         hasData = true;
         control.restored();
+        control.databaseOpened(context.machines().database().hasOtherRows());
         checkCaughtUp();
     }
 
@@ -155,7 +157,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         }
         inBatch.clear();
         if (hadOtherRows != control.hasOtherRows()) {
-            context.machines().database().dropExport(); // In both directions, it may hold the wrong rows.
+            context.machines().database().markOtherRows(control.hasOtherRows());
         }
         checkCaughtUp();
         return replaced;

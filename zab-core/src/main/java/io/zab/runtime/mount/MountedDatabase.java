@@ -75,6 +75,13 @@ public interface MountedDatabase {
 
     default void endRestore(Place position) {}
 
+    /** Stores whether the open folder's rows differ from a majority's, for the next process (rule D9). */
+    default void markOtherRows(boolean differ) {}
+
+    default boolean hasOtherRows() {
+        return false;
+    }
+
     /** Keeps the open folder for the operator once it is replaced, and returns where it will be. */
     default Path keepFolder() throws IOException {
         throw new IllegalStateException("This node has no database");

@@ -14,6 +14,7 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Exports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -156,6 +157,26 @@ public final class NodeDatabase implements MountedDatabase {
     @Override
     public Reference reference() {
         return new Reference(control.folder(), out -> {});
+    }
+
+    @Override
+    public void markOtherRows(boolean differ) {
+        dropExport(); // In both directions, it may hold the wrong rows.
+        Path marker = opened.folders.otherRowsMarker(control.folder());
+        try {
+            if (differ) {
+                Files.write(marker, new byte[0]);
+            } else {
+                Files.deleteIfExists(marker);
+            }
+        } catch (IOException e) {
+            log.warn("the file " + marker + " could not be updated. Check the disk", e);
+        }
+    }
+
+    @Override
+    public boolean hasOtherRows() {
+        return Files.exists(opened.folders.otherRowsMarker(control.folder()));
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class StateFolders implements Database {
 
     private static final String KEEP_SUFFIX = ".keep";
+    private static final String DIFFERS_SUFFIX = ".differs";
 
     private final Path root;
     private final long owner;
@@ -110,6 +111,11 @@ final class StateFolders implements Database {
         return replaced(folder);
     }
 
+    /** The file that exists while the folder's rows are known to differ from a majority's. */
+    Path otherRowsMarker(UUID folder) {
+        return root.resolve(folder + DIFFERS_SUFFIX);
+    }
+
     private Path replaced(UUID folder) {
         return root.resolve(folder + ".replaced");
     }
@@ -138,6 +144,7 @@ final class StateFolders implements Database {
             }
             FolderTree.delete(path(folder));
             Files.deleteIfExists(keep);
+            Files.deleteIfExists(otherRowsMarker(folder));
             Files.deleteIfExists(marker(folder));
         } catch (IOException e) {
             warnings.accept(

@@ -176,6 +176,21 @@ class CorruptDatabaseTest {
 
     @Test
     @Tag("integration")
+    void nodeWithOtherRowsRemembersThatUntilAScanAgrees() {
+        int id = corruptLeader();
+        cluster.purgeLog();
+        cluster.stop(id);
+        cluster.start(id, new Rows(), builder -> {});
+        cluster.assertComplete(id);
+        assertThat(cluster.nodes.get(id).admin().fullCopyProblem()).contains("rows differed");
+
+        compare(id, WAIT);
+
+        cluster.await("health is clear", () -> cluster.nodes.get(id).admin().fullCopyProblem() == null);
+    }
+
+    @Test
+    @Tag("integration")
     void voterWithOtherRowsSendsTheCopyIfNoOtherCan() throws IOException {
         int replaced = corruptLeader() % 3 + 1;
         database = (Rows) cluster.tallies.get(replaced % 3 + 1);
