@@ -31,7 +31,8 @@ public interface QueryView<T extends @Nullable Object> {
      *
      * @param cancelled becomes true after the deadline, a cancellation, or when the node restores or closes. Poll it in a loop or in
      *     the database's progress handler, and then return or throw anything: the outcome is discarded. It takes the place of an
-     *     interrupt, which would close any {@code FileChannel} that the view shares with the database
+     *     interrupt, which would close any {@code FileChannel} that the view shares with the database. Only {@link ZabNode#close}
+     *     interrupts a view that ignores its cancellation, after 4 s
      */
     T run(BooleanSupplier cancelled) throws Exception;
 

@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,16 +22,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.document.TextField;
 import org.apache.lucene.index.FieldInfos;
 import org.apache.lucene.index.IndexCommit;
+import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.KeepOnlyLastCommitDeletionPolicy;
+import org.apache.lucene.index.MultiBits;
 import org.apache.lucene.index.MultiTerms;
+import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.SnapshotDeletionPolicy;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.index.Terms;
@@ -161,14 +166,15 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
         return StateDigest.of(1, out -> out.writeLong(copy));
     }
 
-    /** Writes how many live documents have each term. Document numbers and deleted documents depend on each node's merges. */
+    /** Writes which live documents have each term. Document numbers and deleted documents depend on each node's merges. */
     @Override
     public Snapshot replicaContents() {
         IndexSearcher view = acquire();
         return out -> {
             try {
+                long[] ids = hashIds(view.getIndexReader());
                 for (String field : new TreeSet<>(FieldInfos.getIndexedFields(view.getIndexReader()))) {
-                    writeTerms(view, field, out);
+                    writeTerms(view, field, ids, out);
                 }
             } finally {
                 searchers.release(view);
@@ -176,15 +182,33 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
         };
     }
 
-    private static void writeTerms(IndexSearcher view, String field, DataOutputStream out) throws IOException {
+    /** Returns a hash of the id for each document number, or 0 for a deleted document. */
+    private static long[] hashIds(IndexReader reader) throws IOException {
+        long[] hashes = new long[reader.maxDoc()];
+        var live = MultiBits.getLiveDocs(reader);
+        var stored = reader.storedFields();
+        for (int doc = 0; doc < hashes.length; doc++) {
+            if (live == null || live.get(doc)) {
+                byte[] id = String.valueOf(stored.document(doc).get("id")).getBytes(StandardCharsets.UTF_8);
+                hashes[doc] = UUID.nameUUIDFromBytes(id).getMostSignificantBits();
+            }
+        }
+        return hashes;
+    }
+
+    private static void writeTerms(IndexSearcher view, String field, long[] ids, DataOutputStream out) throws IOException {
         Terms all = MultiTerms.getTerms(view.getIndexReader(), field);
         TermsEnum terms = all == null ? TermsEnum.EMPTY : all.iterator();
         for (BytesRef term = terms.next(); term != null; term = terms.next()) {
-            int documents = view.count(new TermQuery(new Term(field, term)));
-            if (documents > 0) {
+            long sum = 0;
+            PostingsEnum documents = terms.postings(null);
+            while (documents.nextDoc() != PostingsEnum.NO_MORE_DOCS) {
+                sum += ids[documents.docID()] * documents.freq();
+            }
+            if (sum != 0) {
                 out.writeUTF(field);
                 out.write(term.bytes, term.offset, term.length);
-                out.writeInt(documents);
+                out.writeLong(sum);
             }
         }
     }

@@ -2,6 +2,7 @@ package example.stores;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import example.stores.SearchIndex.Put;
@@ -11,7 +12,10 @@ import io.zab.Mount;
 import io.zab.ZabNodeBuilder;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.KeywordField;
@@ -69,5 +73,27 @@ class SearchIndexTest {
         }
 
         assertThrows(IllegalArgumentException.class, () -> new SearchIndex().open(folder));
+    }
+
+    @Test
+    void contentsShowTextInTheWrongDocumentButNotTheOrderOfWrites(@TempDir Path root) throws Exception {
+        String right = contents(root.resolve("1"), new Put("a", "red"), new Put("b", "green"));
+
+        assertNotEquals(right, contents(root.resolve("2"), new Put("a", "green"), new Put("b", "red")));
+        assertEquals(right, contents(root.resolve("3"), new Put("a", "old"), new Put("b", "green"), new Put("a", "red")));
+    }
+
+    private static String contents(Path folder, Put... puts) throws Exception {
+        var index = new SearchIndex();
+        index.open(folder);
+        try {
+            List.of(puts).forEach(put -> index.apply(put, null));
+            index.commit(new byte[1]);
+            var bytes = new ByteArrayOutputStream();
+            index.replicaContents().writeTo(new DataOutputStream(bytes));
+            return HexFormat.of().formatHex(bytes.toByteArray());
+        } finally {
+            index.close();
+        }
     }
 }
