@@ -196,7 +196,8 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
         return hashes;
     }
 
-    private static void writeTerms(IndexSearcher view, String field, long[] ids, DataOutputStream out) throws IOException {
+    private static void writeTerms(IndexSearcher view, String field, long[] ids, DataOutputStream out)
+            throws IOException {
         Terms all = MultiTerms.getTerms(view.getIndexReader(), field);
         TermsEnum terms = all == null ? TermsEnum.EMPTY : all.iterator();
         for (BytesRef term = terms.next(); term != null; term = terms.next()) {

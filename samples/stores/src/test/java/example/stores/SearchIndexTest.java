@@ -80,7 +80,8 @@ class SearchIndexTest {
         String right = contents(root.resolve("1"), new Put("a", "red"), new Put("b", "green"));
 
         assertNotEquals(right, contents(root.resolve("2"), new Put("a", "green"), new Put("b", "red")));
-        assertEquals(right, contents(root.resolve("3"), new Put("a", "old"), new Put("b", "green"), new Put("a", "red")));
+        assertEquals(
+                right, contents(root.resolve("3"), new Put("a", "old"), new Put("b", "green"), new Put("a", "red")));
     }
 
     private static String contents(Path folder, Put... puts) throws Exception {

@@ -319,7 +319,9 @@ final class HistorySender {
 
     /** Makes the receiver wait for its snapshot while the condition holds, so that another voter can take over (rule D9). */
     void withholdSnapshotWhile(BooleanSupplier condition) {
-        long until = context.protocolNanos + WITHHOLD_TIMEOUTS * context.settings.timings().followerTimeout().toNanos();
+        long until = context.protocolNanos
+                + WITHHOLD_TIMEOUTS
+                        * context.settings.timings().followerTimeout().toNanos();
         withheld = () -> context.protocolNanos < until && condition.getAsBoolean();
     }
 

@@ -59,7 +59,8 @@ final class Comparison {
         next.agreed.putAll(agreed);
         next.rowsAgreed.putAll(rowsAgreed);
         for (Map<Replica, Zxid> each : List.of(next.agreed, next.rowsAgreed)) {
-            each.keySet().removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
+            each.keySet()
+                    .removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
         }
         digests.forEach((subject, all) -> {
             recordAgreement(next.agreed, subject.id, sides(all));
@@ -131,7 +132,8 @@ final class Comparison {
         digests.forEach((subject, all) -> {
             List<List<PeerId>> sides = sides(all);
             if (sides.size() > 1) {
-differences.add(new Difference(subject.mount, sides, lastAgreed(agreed, subject.id, sides), subject.version > 0));
+                differences.add(new Difference(
+                        subject.mount, sides, lastAgreed(agreed, subject.id, sides), subject.version > 0));
             }
             if (!isMostCommonVersion(subject)) {
                 checked.removeAll(all.keySet());
@@ -167,7 +169,7 @@ differences.add(new Difference(subject.mount, sides, lastAgreed(agreed, subject.
                             .count()
                     > sides(rows).size()) {
                 List<List<PeerId>> sides = sides(rows, Digest::snapshotHash);
-differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subject.id, sides), false));
+                differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subject.id, sides), false));
             }
         });
         earlierRows.forEach(earlier -> keepUnscanned(earlier, differences));
@@ -203,8 +205,8 @@ differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subj
         return digests.entrySet().stream()
                 .filter(entry -> isMostCommonVersion(entry.getKey()))
                 .map(Map.Entry::getValue)
-                .anyMatch(all -> !all.containsKey(node)
-                        && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
+                .anyMatch(all ->
+                        !all.containsKey(node) && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
     }
 
     /** Returns whether a majority shares other rows than the node's, or {@code before} if this comparison does not show it. */

@@ -16,8 +16,9 @@ public final class ExportHealth {
     static final int STALL_TIMEOUTS = 30;
 
     private static final int DOUBLINGS_MAX = 5;
-    private static final String OTHER_ROWS = "this node's rows differed from those of a majority in a scan, so it sends a full copy"
-            + " only if no other voter can. Repair it, or compare the replicas again";
+    private static final String OTHER_ROWS =
+            "this node's rows differed from those of a majority in a scan, so it sends a full copy"
+                    + " only if no other voter can. Repair it, or compare the replicas again";
 
     private final ViewJobs jobs;
     private final NodeStore files;

@@ -65,8 +65,8 @@ final class ExportWriter {
         } catch (Throwable t) {
             if (exports.fail(t) && !job.isCancelled()) {
                 log.warn(
-                        "the full copy at " + header.zxid()
-                                + " could not be written, so another voter must send it. " + advise(t) + "; this node retries",
+                        "the full copy at " + header.zxid() + " could not be written, so another voter must send it. "
+                                + advise(t) + "; this node retries",
                         t);
             }
         } finally {

@@ -327,10 +327,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
                 scope.log().info("replicas compared: " + result);
             }
         } else if (before == null || !before.differences().equals(result.differences())) {
-            scope.log()
-                    .warn(
-                            "replicas differ: " + result + advise(result),
-                            null);
+            scope.log().warn("replicas differ: " + result + advise(result), null);
         }
     }
 
@@ -340,8 +337,11 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         }
         boolean onHeap = context.machines().machines(false).stream()
                 .filter(machine -> !(machine.state() instanceof OnDiskState))
-                .anyMatch(machine -> result.differences().stream().anyMatch(it -> it.mount().equals(machine.mount().name())));
-        return (onHeap ? ". A HashMap can write equal states differently; implement replicaDigest() to rule that out" : "")
+                .anyMatch(machine -> result.differences().stream()
+                        .anyMatch(it -> it.mount().equals(machine.mount().name())));
+        return (onHeap
+                        ? ". A HashMap can write equal states differently; implement replicaDigest() to rule that out"
+                        : "")
                 + ". Check that apply is deterministic and the same on all nodes, then repair the wrong ones";
     }
 }

@@ -111,7 +111,10 @@ public final class MountTable {
     public void migrateDatabase(Transaction activation) {
         MountSpec mount = mounts.get(database.mount());
         MountVersion version = active.get(database.mount());
-        if (mount != null && version != null && mount.machine() instanceof VersionedSchema schema && database.admits(activation)) {
+        if (mount != null
+                && version != null
+                && mount.machine() instanceof VersionedSchema schema
+                && database.admits(activation)) {
             schema.migrateSchema(version.version(), activation);
         }
     }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.CheckRecord.Contents;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Reported;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,7 +105,9 @@ class ComparisonTest {
 
     private void rows(long... hashes) {
         for (int i = 0; i < hashes.length; i++) {
-            comparison.add(PeerId.of(i + 1), new Digest(comparison.position, 1, "sum", 1, 0, 7, hashes[i], Zxid.NONE, Contents.ROWS));
+            comparison.add(
+                    PeerId.of(i + 1),
+                    new Digest(comparison.position, 1, "sum", 1, 0, 7, hashes[i], Zxid.NONE, Contents.ROWS));
             setStanding(i + 1, Standing.SERVING);
         }
     }
@@ -274,5 +280,32 @@ class ComparisonTest {
         hashes(7, 7, 8);
         assertThat(comparison.result(Set.of()).differences().get(0).lastAgreed())
                 .isEqualTo(Zxid.of(1, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void newObserverWithoutTheDatabaseShowsAgreementOnlyAfterAScan(boolean scan) {
+        PeerId self = PeerId.of(4);
+        var members = new PeerMembers(new TreeSet<>(VOTERS), new TreeSet<>(), new TreeSet<>(Set.of(self)), 1);
+        var ignored = (ReplicaEffects) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicaEffects.class}, (proxy, method, args) -> null);
+        var control = new ReplicaControl(self, false, Map.of(), node -> null, ignored, 0);
+        Zxid at = Zxid.of(1, 1);
+        control.caughtUp(true, members);
+        control.applied(self, new CheckRecord.Compare(Zxid.NONE, scan, false, false), at, members, 0);
+        for (PeerId voter : VOTERS) {
+            control.applied(voter, new Digest(at, 1, "sum", 1, 0, 7, 0, Zxid.NONE, Contents.ROWS), at, members, 0);
+            control.applied(voter, new Reported(at, 1, Standing.SERVING), at, members, 0);
+        }
+
+        control.conclude(members);
+
+        assertThat(control.latest() != null).isEqualTo(scan);
+    }
+
+    @Test
+    void rowsThatDifferOnEveryVoterKeepNoNodeFromSendingACopy() {
+        rows(0, 1, 2);
+        assertThat(VOTERS).noneMatch(node -> comparison.hasOtherRows(node, true));
     }
 }

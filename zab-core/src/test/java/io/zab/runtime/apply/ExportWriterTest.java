@@ -200,6 +200,7 @@ class ExportWriterTest {
     void exceptionInSnapshotGetsNoAdviceOnDiskSpace() {
         assertThat(ExportWriter.advise(new IOException(StateMachineRunner.SNAPSHOT_FAILED + "no such column")))
                 .doesNotContain("space", "disk");
-        assertThat(ExportWriter.advise(new IOException("No space left on device"))).contains("free space");
+        assertThat(ExportWriter.advise(new IOException("No space left on device")))
+                .contains("free space");
     }
 }

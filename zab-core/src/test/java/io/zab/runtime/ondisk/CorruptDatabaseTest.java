@@ -136,7 +136,10 @@ class CorruptDatabaseTest {
 
         assertThat(compare(good, WAIT).differingFrom(PeerId.of(good))).containsExactly(PeerId.of(bad));
         assertAllServe();
-        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("is in the minority: ").hasMessageContaining("a write outside apply").hasMessageNotContainingAny("HashMap", "replicaDigest");
+        assertThatThrownBy(() -> repair(good, bad, WAIT))
+                .hasMessageContaining("is in the minority: ")
+                .hasMessageContaining("a write outside apply")
+                .hasMessageNotContainingAny("HashMap", "replicaDigest");
         assertThat(repair(bad, good, WAIT).toString()).endsWith("nodes [1, 2, 3] agree");
         assertThat(database.row).isZero();
     }
@@ -206,9 +209,13 @@ class CorruptDatabaseTest {
         breakMethod(method);
         database.readOnlyFolder = database.folder;
         assertThat(compare(good, WAIT).unchecked()).containsExactly(PeerId.of(bad));
-        assertThatThrownBy(() -> repair(good, bad, WAIT)).hasMessageContaining("cannot read its rows").hasMessageNotContaining("minority");
+        assertThatThrownBy(() -> repair(good, bad, WAIT))
+                .hasMessageContaining("cannot read its rows")
+                .hasMessageNotContaining("minority");
         assertThatThrownBy(cluster.nodes.get(good).admin().forceRepair(PeerId.of(good), PeerId.of(bad), WAIT)::join)
-                .hasMessageContaining("sent no state: a bad page").hasMessageContaining("Repair from another node").hasMessageNotContaining("empty data directory");
+                .hasMessageContaining("sent no state: a bad page")
+                .hasMessageContaining("Repair from another node")
+                .hasMessageNotContaining("empty data directory");
         cluster.awaitReady(good);
 
         assertThat(repair(bad, good, WAIT).toString()).endsWith("nodes [1, 2, 3] agree");
