@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
 import io.zab.Mount;
+import io.zab.Zxid;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,5 +126,35 @@ class ScriptTest {
             loaded.close();
             assertThat(found).isEqualTo(rows);
         }
+    }
+
+    @Test
+    @Tag("integration")
+    void salvageThatLosesTheDatabaseRunsTheActiveScripts() throws Exception {
+        String[] scripts = {FIRST, "ALTER TABLE child ADD c DEFAULT 4"};
+        Path data = root.resolve("data");
+        var mount = SqlMachine.mount(scripts);
+        try (Zab zab = Zab.standalone(data, builder -> builder.mount(mount).segmentBytes(64 << 10))) {
+            for (int round = 0; round < 20; round++) {
+                mount.propose(new SqlMachine.Run("SELECT" + " ".repeat(40_000) + "1"))
+                        .get();
+                zab.node().admin().takeSnapshot(Duration.ofMinutes(1)).get();
+            }
+        }
+        Files.move(data.resolve("state"), root.resolve("lost"));
+        Path backup = root.resolve("backup");
+
+        Backups.salvage(
+                data,
+                null,
+                List.of(SqlMachine.mount(scripts), Coordination.create().mount()),
+                backup,
+                Zxid.NONE);
+
+        SqlMachine loaded = new SqlMachine(scripts);
+        Backups.load(backup, Mount.of(1, "sql", 2, SqlMachine.CODEC, loaded));
+        String found = Sqlite.read(loaded, db -> SqlMachine.execute(db, "SELECT * FROM child"));
+        loaded.close();
+        assertThat(found).isEqualTo("1|2|4");
     }
 }
