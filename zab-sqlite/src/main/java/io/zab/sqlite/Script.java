@@ -22,6 +22,7 @@ final class Script {
 
     private static final Set<String> CHANGES_ROWS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
     private static final Pattern DROP_TABLE = Pattern.compile("\\s*DROP\\s+TABLE\\b");
+    private static final Pattern RENAME_TABLE = Pattern.compile("\\bRENAME\\s+TO\\b");
     private static final Pattern FOREIGN_KEY = Pattern.compile("""
             ( (\\bFOREIGN \\s+ KEY \\s* \\([^)]*\\) \\s*)? \\bREFERENCES\\b \\s* (\\w+|\\#+) (\\s* \\([^)]*\\))?
               (\\s* (ON \\s+ \\w+ \\s+ ((SET|NO) \\s+)? \\w+ | MATCH \\s+ \\w+))*
@@ -66,7 +67,13 @@ final class Script {
                 restoreKeys();
             }
             command.admit(statement);
-            db.execute(statement.withAbortForRollback());
+            if (keysOff
+                    && RENAME_TABLE.matcher(statement.keywords()).find()
+                    && db.number("PRAGMA legacy_alter_table") == 1) {
+                renameWithoutReferences(statement);
+            } else {
+                db.execute(statement.withAbortForRollback());
+            }
             command.onExecuted(statement);
             command.requireUsable();
         }
@@ -79,6 +86,23 @@ final class Script {
                 }
             }
         }
+    }
+
+    /** With foreign keys really off, a legacy rename would leave the definitions of all other tables as they are. */
+    private void renameWithoutReferences(SqlText rename) throws SQLException {
+        if (orphansBefore == null) {
+            orphansBefore = orphans();
+        }
+        List<String[]> before = db.rows("SELECT rowid, name, sql FROM sqlite_schema WHERE type = 'table'");
+        db.execute(rename.sql());
+        Map<String, String> children = new HashMap<>();
+        for (String[] row : before) {
+            if (row[1].equals(
+                    db.value("SELECT name FROM sqlite_schema WHERE rowid = ? AND sql != ?", row[0], row[2]))) {
+                children.put(row[0], row[2]);
+            }
+        }
+        db.redefine(children);
     }
 
     private void removeKeys() throws SQLException {

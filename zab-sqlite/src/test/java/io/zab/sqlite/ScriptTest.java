@@ -79,6 +79,21 @@ class ScriptTest {
     }
 
     @Test
+    void legacyRenameWithKeysOffLeavesTheReferencesOfChildren() throws IOException {
+        try (var db = new DrivenDatabase(root, FIRST, """
+                PRAGMA foreign_keys = OFF; PRAGMA legacy_alter_table = ON;
+                ALTER TABLE parent RENAME TO old; CREATE TABLE parent (id INTEGER PRIMARY KEY, name NOT NULL);
+                INSERT INTO parent SELECT * FROM old; DROP TABLE old; ALTER TABLE child RENAME b TO c""")) {
+            db.migrate(2);
+
+            assertThat(db.machine.failedScripts()).isEmpty();
+            assertThat(db.run("DELETE FROM parent WHERE id = 2; SELECT a, c FROM child"))
+                    .isEqualTo("1|null");
+            db.crash();
+        }
+    }
+
+    @Test
     void editedOrRemovedScriptRefusesToOpen() throws IOException {
         var db = new DrivenDatabase(root, FIRST);
         db.close();
