@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,8 @@ final class Contents {
             // The other shadow tables hold a layout, which may depend on the commits.
             if (table[1].equals("table")
                     || (table[1].equals("shadow")
-                            && (table[0].endsWith("_content") || table[0].endsWith("_docsize")))) {
+                            && (table[0].toLowerCase(Locale.ROOT).endsWith("_content")
+                                    || table[0].endsWith("_docsize")))) {
                 writeTable(table[0]);
             } else if (table[1].equals("virtual")) {
                 writeVirtualTable(SqlText.quote(table[0]), SqlText.of(table[2]));

@@ -14,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteLimits;
 import org.sqlite.core.Codes;
 
 /** A connection for the module's own SQL. Not thread-safe. */
 final class Database implements AutoCloseable {
     static final String FILE = "database.sqlite";
+
+    /** LIKE and GLOB recurse for each wildcard. SQLite's own limit overflows a Java thread's stack, which kills the process. */
+    private static final int PATTERN_BYTES_MAX = 4_000;
 
     final SQLiteConnection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -30,6 +34,7 @@ final class Database implements AutoCloseable {
         connection = (SQLiteConnection) config.createConnection("jdbc:sqlite:" + name);
         // This begins no transaction, and keeps the driver from ending one.
         connection.getConnectionConfig().setAutoCommit(false);
+        connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES_MAX);
     }
 
     static Database inMemory() throws SQLException {

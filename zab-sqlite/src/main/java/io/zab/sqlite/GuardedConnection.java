@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
 
 /**
  * Lends a connection to the application for one command or query. The driver's objects stay behind proxies, so all SQL and all errors pass
@@ -29,6 +30,7 @@ abstract class GuardedConnection {
     private final Set<AutoCloseable> unclosed = new LinkedHashSet<>();
     private int savepoints;
     private int rollbacks;
+    private int writes;
     private boolean ended;
 
     GuardedConnection(Connection driver) {
@@ -70,6 +72,7 @@ abstract class GuardedConnection {
         private final Object target;
         private final @Nullable Object parent;
         private final int rollbacksBefore = rollbacks;
+        private final int writesBefore = writes;
         private List<SqlText> statements;
 
         Handle(Object target, @Nullable Object parent, List<SqlText> statements) {
@@ -154,6 +157,7 @@ abstract class GuardedConnection {
             }
             if (executes || name.equals("addBatch")) {
                 statements.forEach(statement -> rollbacks += statement.verb().equals("ROLLBACK") ? 1 : 0);
+                statements.forEach(statement -> writes += statement.verb().equals("SELECT") ? 0 : 1);
             }
             Object result = call(method, args);
             if (executes && !statements.isEmpty()) {
@@ -198,6 +202,14 @@ abstract class GuardedConnection {
                 return method.invoke(target, args);
             } catch (ReflectiveOperationException e) {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                if (target instanceof ResultSet
+                        && writes != writesBefore
+                        && Failures.has(cause, SQLiteErrorCode.SQLITE_CORRUPT_VTAB)) {
+                    // Every node reports corruption when a search reaches a row that was deleted after it began.
+                    throw SqlRules.refusal(
+                            "A full-text search whose rows changed while it was open",
+                            "SQLite cannot continue it. Read its rows first");
+                }
                 onFailure(cause);
                 // The driver reports some mistakes, such as a wrong parameter index, as runtime exceptions.
                 throw cause instanceof SQLException sql

@@ -23,19 +23,28 @@ final class UtcTimes {
     static final Set<Class<?>> TYPES =
             Set.of(Date.class, Time.class, Timestamp.class, LocalDate.class, LocalTime.class, LocalDateTime.class);
 
+    private static final double JULIAN_DAY_OF_1970 = 2_440_587.5;
+    private static final double JULIAN_DAY_OF_10000 = 5_373_484.5;
+    private static final long MILLIS_PER_DAY = 86_400_000;
+
     private UtcTimes() {}
 
     static @Nullable Object read(ResultSet rows, int column, Class<?> type) throws SQLException {
         Object stored = rows.getObject(column);
-        if (stored == null) {
+        if (stored == null || stored.equals("")) {
             return null;
         }
         LocalDateTime time = stored instanceof String text ? parse(text) : null;
-        if (time == null) {
+        if (stored instanceof Double day) {
+            time = ofJulianDay(day);
+        } else if (time == null) {
             Calendar utc = new GregorianCalendar(TimeZone.getTimeZone("UTC"), Locale.ROOT);
             time = LocalDateTime.ofInstant(rows.getTimestamp(column, utc).toInstant(), ZoneOffset.UTC);
         }
         Instant instant = time.toInstant(ZoneOffset.UTC);
+        if (Math.abs(instant.getEpochSecond()) >= Long.MAX_VALUE / 1_000 && stored instanceof String) {
+            throw outOfRange(stored);
+        }
         return switch (type.getSimpleName()) {
             case "Date" -> new Date(instant.toEpochMilli());
             case "Time" -> new Time(instant.toEpochMilli());
@@ -44,6 +53,19 @@ final class UtcTimes {
             case "LocalTime" -> time.toLocalTime();
             default -> time;
         };
+    }
+
+    /** The driver ignores the given calendar for a Julian day. */
+    private static LocalDateTime ofJulianDay(double day) throws SQLException {
+        if (day < 0 || day >= JULIAN_DAY_OF_10000) {
+            throw outOfRange(day);
+        }
+        long millis = Math.round((day - JULIAN_DAY_OF_1970) * MILLIS_PER_DAY);
+        return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
+    }
+
+    private static SQLException outOfRange(Object stored) {
+        return new SQLException(stored + " is out of range for a date. Read it with getString");
     }
 
     private static @Nullable LocalDateTime parse(String text) {

@@ -4,6 +4,7 @@ import io.zab.Transaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class Writer implements AutoCloseable {
     private static final Pattern INDEX_SETTING = Pattern.compile(
             "\\bINTO\\s*(?:MAIN\\s*\\.\\s*)?([\\w#]+)\\s*\\(\\s*(\\1\\s*,\\s*RANK|RANK\\s*,\\s*\\1)\\s*\\)");
 
+    private static final Pattern CONTENT_OPTION = Pattern.compile("[(,]\\s*CONTENT\\s*=");
+
     interface Work<T extends @Nullable Object> {
         T run(Command command) throws SQLException;
     }
@@ -53,12 +56,21 @@ final class Writer implements AutoCloseable {
     private record Schema(
             StoredTimeCalls timeCalls, Set<String> shadowTables, boolean defersKeys, boolean hasExternalContent) {
         static Schema of(Database db) throws SQLException {
-            String count = "SELECT count(*) FROM sqlite_schema WHERE sql LIKE ?";
+            Set<String> shadowTables =
+                    new HashSet<>(db.column("SELECT name FROM pragma_table_list WHERE type = 'shadow'"));
+            boolean hasExternalContent = false;
+            for (String[] index : db.rows("SELECT name, sql FROM sqlite_schema WHERE sql LIKE 'CREATE VIRTUAL%fts%'")) {
+                if (CONTENT_OPTION.matcher(SqlText.of(index[1]).names()).find()) {
+                    hasExternalContent = true;
+                    // SQLite goes by the name alone, but such a table is the application's.
+                    shadowTables.removeIf((index[0] + "_content")::equalsIgnoreCase);
+                }
+            }
             return new Schema(
                     new StoredTimeCalls(db),
-                    Set.copyOf(db.column("SELECT name FROM pragma_table_list WHERE type = 'shadow'")),
-                    db.number(count, "%DEFERRED%") > 0,
-                    db.number(count, "CREATE VIRTUAL%fts%content%=%") > 0);
+                    shadowTables,
+                    db.number("SELECT count(*) FROM sqlite_schema WHERE sql LIKE '%DEFERRED%'") > 0,
+                    hasExternalContent);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.Date;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -196,6 +197,37 @@ class CommandTest {
         assertValuesSurviveACrash("first");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fts4(v)", "fts5(v)"})
+    void deletingAheadOfAFullTextCursorStopsNoNode(String module) throws IOException {
+        db.run("CREATE VIRTUAL TABLE f USING " + module + "; INSERT INTO f (v) VALUES ('a'), ('a'), ('a')");
+        String search = "SELECT v FROM f WHERE f MATCH 'a'" + (module.startsWith("fts5") ? " ORDER BY rank" : "");
+        assertThat(db.run(c -> {
+                    var found = c.createStatement().executeQuery(search);
+                    while (found.next()) {
+                        execute(c, "DELETE FROM f WHERE rowid = 2");
+                    }
+                    return "done";
+                }))
+                .contains(REJECTED, "Read its rows first");
+        assertThat(db.run(search)).isEqualTo("a a a");
+        assertValuesSurviveACrash("first");
+    }
+
+    @Test
+    void corruptFullTextTableWithAColumnNamedContentStopsTheNode() throws Exception {
+        db.run("CREATE VIRTUAL TABLE f USING fts5(content, tokenize = porter); INSERT INTO f VALUES ('a'), ('a')");
+        db.machine.opened().writer().db.execute("DELETE FROM f_content WHERE id = 2");
+        assertCaughtErrorStopsTheNode("DELETE FROM t; SELECT * FROM f('a')", "SQLITE_CORRUPT_VTAB");
+    }
+
+    @Test
+    void externalContentMayHaveTheNameOfAShadowTable() {
+        db.run("CREATE TABLE Docs_Content (v); CREATE VIRTUAL TABLE docs USING fts5(v, content = 'docs_content')");
+        assertThat(db.run("INSERT INTO docs_content VALUES ('a'); SELECT v FROM docs"))
+                .isEqualTo("a");
+    }
+
     @Test
     void commandInheritsNothingFromTheConnection() {
         db.run("PRAGMA recursive_triggers = ON; INSERT INTO t (v) VALUES (2)");
@@ -244,6 +276,7 @@ class CommandTest {
             assertThat(db.run(c ->
                             c.createStatement().executeQuery("SELECT date()").getObject(1, LocalDateTime.class)))
                     .isEqualTo("2001-02-03T00:00");
+            assertThat(readAs("julianday()", LocalDateTime.class)).isEqualTo("2001-02-03T04:05:06.789");
         } finally {
             TimeZone.setDefault(usual);
         }
@@ -262,6 +295,27 @@ class CommandTest {
                 .isEmpty();
         assertThat(db.run("UPDATE d SET day = 'now'")).contains("is refused");
         assertThat(db.query("PRAGMA integrity_check")).isEqualTo("ok");
+    }
+
+    @Test
+    void valueThatIsNoDateStopsNoNode() {
+        assertThat(readAs("''", Date.class)).isEqualTo("null");
+        for (String value : List.of("'+999999999-01-01'", "'soon'", "-1.5", "1e300")) {
+            assertThat(readAs(value, Date.class)).as(value).startsWith(REJECTED);
+        }
+    }
+
+    private String readAs(String value, Class<?> type) {
+        return db.run(c -> c.createStatement().executeQuery("SELECT " + value).getObject(1, type));
+    }
+
+    @Test
+    void patternThatWouldOverflowTheNativeStackIsRejected() {
+        String like = "SELECT ?1 LIKE replace(?1, 'a', '%a')";
+        assertThat(db.run(like.replace("?1", "'" + "a".repeat(2_000) + "'"))).isEqualTo("1");
+        String tooLong = like.replace("?1", "'" + "a".repeat(2_001) + "'");
+        assertThat(db.run(tooLong)).contains(REJECTED, "pattern too complex");
+        assertThatThrownBy(() -> db.query(tooLong)).hasMessageContaining("pattern too complex");
     }
 
     @Test
