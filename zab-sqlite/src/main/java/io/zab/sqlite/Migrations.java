@@ -9,6 +9,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,9 @@ final class Migrations {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
     private static final int FORMAT = 1;
+    private static final Pattern MISSING = Pattern.compile(
+            "(?:no such column:|no such table:|has no column named) \"?(?:\\w+\\.)*(\\w+)",
+            Pattern.UNICODE_CHARACTER_CLASS);
 
     private final List<String> scripts;
 
@@ -85,6 +91,39 @@ final class Migrations {
     /** Omits the text of a failure, which depends on SQLite's version. */
     static String history(Database db) throws SQLException {
         return String.join(",", db.column("SELECT sha256 || (failure IS NULL) FROM zab_scripts ORDER BY version"));
+    }
+
+    /**
+     * Throws if a command has failed for lack of a name that a pending script has. The old release's code cannot know that name, so its
+     * nodes may have applied the command. A name from the command itself or from a failed script is missing on those nodes too.
+     */
+    void requireSameRejection(Database db, SQLException cause, Transaction command) {
+        Matcher missing = MISSING.matcher(String.valueOf(cause.getMessage()));
+        if (!missing.find()
+                || StandardCharsets.UTF_8
+                        .decode(command.payload().duplicate().rewind())
+                        .toString()
+                        .contains(missing.group(1))) {
+            return;
+        }
+        Predicate<String> hasName =
+                Pattern.compile("(?iU)\\b" + missing.group(1) + "\\b").asPredicate();
+        try {
+            if (failures(db).keySet().stream().map(this::script).anyMatch(hasName)) {
+                return;
+            }
+            for (int next = (int) db.number("SELECT max(version) FROM zab_scripts") + 1; next <= count(); next++) {
+                if (hasName.test(script(next))) {
+                    throw new IllegalStateException(
+                            "apply uses " + missing.group(1) + ", but script " + next
+                                    + " has not run. Undo the release, and use that name only for commands of version "
+                                    + next,
+                            cause);
+                }
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("Cannot read zab_scripts: " + e.getMessage(), e);
+        }
     }
 
     void migrate(Writer writer, int target, Transaction activation) throws SQLException {

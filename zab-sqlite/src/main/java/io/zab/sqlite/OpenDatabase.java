@@ -65,6 +65,9 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
             }
         }
         Path parent = file.toAbsolutePath().resolveSibling("");
+        if (!Files.isDirectory(parent)) {
+            throw new IOException("Cannot export to " + file + ": its directory does not exist. Create it first");
+        }
         try (ScratchFolder scratch = ScratchFolder.in(parent)) {
             try (Database view = view()) {
                 view.copyTo(scratch.database());

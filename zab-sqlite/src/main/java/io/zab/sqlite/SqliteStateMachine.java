@@ -73,6 +73,7 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         try {
             return opened().writer().run(transaction, 0, guard -> guard.lendTo(db -> apply(command, db, transaction)));
         } catch (SQLException e) {
+            migrations.requireSameRejection(opened().writer().db, e, transaction);
             return rejected(command, e);
         }
     }
