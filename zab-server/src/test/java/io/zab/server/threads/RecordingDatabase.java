@@ -146,6 +146,14 @@ final class RecordingDatabase implements OnDiskStateMachine {
         return out -> inBackground(Call.WRITE, () -> view.writeTo(out));
     }
 
+    /** Each process pads its snapshot differently, so comparisons need the requests alone. */
+    @Override
+    public Snapshot replicaContents() {
+        enter(Call.DIGEST);
+        List<Long> requests = ledger.requests();
+        return out -> inBackground(Call.WRITE, () -> out.writeBytes(requests.toString()));
+    }
+
     private void inBackground(Call call, SharedDisk.Work work) throws IOException {
         backgroundCalls.incrementAndGet();
         try {
