@@ -21,21 +21,24 @@ final class ElectionSuspension {
 
     final String reason;
     private final Zxid ownLast;
+    private final boolean outOfService;
     private final TreeMap<PeerId, Log> peerLogs;
     private final long until;
 
     ElectionSuspension(PeerContext context, String reason, Set<PeerId> unhelpful) {
         this.reason = reason;
         ownLast = context.history.last();
+        outOfService = context.outOfService;
         this.peerLogs = connectedLogs(context);
         this.peerLogs.keySet().retainAll(unhelpful);
         until = context.protocolNanos
                 + TIMEOUTS_MAX * context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Whether the suspension has not expired, the same peers are connected and no log end has changed. */
+    /** Whether the suspension has not expired, the same peers are connected, no log end has changed, and this peer has not returned to service. */
     boolean stillApplies(PeerContext context) {
         return context.protocolNanos - until < 0
+                && (context.outOfService || !outOfService)
                 && ownLast.equals(context.history.last())
                 && peerLogs.equals(connectedLogs(context));
     }

@@ -79,7 +79,7 @@ final class LeaderReplication {
 
     /** Prevents further attempts to lead if this one has failed for a withheld snapshot, because each would use an epoch. */
     void suspendCandidacyIfWithheld() {
-        if (!withheld.isEmpty() && !followers.areQuorumInDiscovery()) {
+        if (context.outOfService && !withheld.isEmpty() && !followers.areQuorumInDiscovery()) {
             Set<PeerId> present = new TreeSet<>(followers.peers());
             present.addAll(withheld.keySet());
             context.election.suspend(withheld.firstEntry().getValue(), present);

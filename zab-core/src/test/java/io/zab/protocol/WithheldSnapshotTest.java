@@ -58,6 +58,17 @@ class WithheldSnapshotTest {
     }
 
     @Test
+    void peerThatReturnsToServiceIsACandidateAgain() {
+        OnePeer one = lead(outOfService(), range("1:3"));
+        one.receive(2, one.notify(2, PeerState.LOOKING, "1:3", 1, null, 0));
+        one.pass(20_000, 2).sent.clear();
+
+        one.peer.setOutOfService(false);
+
+        assertThat(one.pass(1_000, 2).sent(Message.Notify.class)).anyMatch(Message.Notify::candidate);
+    }
+
+    @Test
     void followerRefusesASnapshotToItsLeader() {
         OnePeer follower = outOfService();
         follower.receive(2, new Message.Pull(follower.followingIn(2, 2), 2, range("1:3"), Place.NONE));
