@@ -24,7 +24,7 @@ class NotesTest {
         }
 
         Path file = folder.resolve("notes.db");
-        var notes = Notes.newMount(Notes.SCHEMA, "ALTER TABLE notes ADD COLUMN author TEXT DEFAULT 'nobody'");
+        var notes = Notes.newMount(Notes.SCHEMA, "ALTER TABLE notes ADD COLUMN author TEXT DEFAULT 'anonymous'");
         try (Zab zab = Zab.standalone(folder.resolve("data"), builder -> builder.mount(notes))) {
             zab.node().awaitMountsActive(Duration.ofMinutes(1));
             assertEquals(Map.of(), notes.read(Notes::failedScripts).get());
@@ -33,7 +33,7 @@ class NotesTest {
 
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + file)) {
             assertEquals(
-                    "nobody",
+                    "anonymous",
                     plain.createStatement()
                             .executeQuery("SELECT author FROM notes")
                             .getString(1));
