@@ -19,6 +19,10 @@ record Comparison(Kind kind, String label, Variant first, Variant second) {
         /** The same, with one event per repetition. */
         SCALING_EVENT;
 
+        boolean isEvent() {
+            return this == EVENT || this == SCALING_EVENT;
+        }
+
         boolean isScaling() {
             return this == SCALING || this == SCALING_EVENT;
         }

@@ -13,6 +13,7 @@ import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.zookeeper.ZookeeperCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,11 +62,8 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
     private double seconds = 3;
 
-    @Option(
-            names = "--warmup",
-            description = "Seconds of load before the first measurement of each system and row. Later repetitions get"
-                    + " a quarter. Rows that compare two sizes get a quarter of both times.")
-    private double warmup = 20;
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
@@ -93,13 +91,13 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Timing timing = new Timing(
-                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
         Options.positive(commandLine, "--repetitions", repetitions);
         delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
-        RecipeSuite suite = new RecipeSuite(data, systems, timing, repetitions, runner);
+        WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
+        RecipeSuite suite = new RecipeSuite(data, systems, warmUp, timing, repetitions, runner);
         Report report = new Report();
         for (Row row : rows.isEmpty() ? List.of(Row.values()) : rows) {
             runner.attempt("Row " + row, () -> suite.run(row.comparisons(), report));
@@ -108,7 +106,7 @@ public final class Main implements Callable<Integer> {
                 .getOut()
                 .printf(
                         "%s; --seconds %s --warmup %s --repetitions %d%n%s",
-                        data.describeMachine(), seconds, warmup, repetitions, report.markdown());
+                        data.describeMachine(), seconds, warmup, repetitions, report.markdown() + warmUp.notes());
         return runner.status();
     }
 }

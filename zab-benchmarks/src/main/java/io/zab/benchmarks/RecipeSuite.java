@@ -5,6 +5,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,21 +15,24 @@ import java.util.Objects;
 
 /** Measures the rows of the recipes, each time in a new directory. */
 final class RecipeSuite {
-    /** Later repetitions find their code compiled, so they need only this part of the warm-up. */
-    private static final int REPEATED_WARM_UP_DIVISOR = 4;
-
-    /** Both sizes of a scaling row run the same code, and their ratio matters more than their rates. */
-    private static final int SCALING_WARM_UP_DIVISOR = 4;
 
     private final DataDirectory directory;
     private final List<RecipeSystem> systems;
+    private final WarmUp warmUp;
     private final Timing timing;
     private final int repetitions;
     private final Runner runner;
 
-    RecipeSuite(DataDirectory directory, List<RecipeSystem> systems, Timing timing, int repetitions, Runner runner) {
+    RecipeSuite(
+            DataDirectory directory,
+            List<RecipeSystem> systems,
+            WarmUp warmUp,
+            Timing timing,
+            int repetitions,
+            Runner runner) {
         this.directory = directory;
         this.systems = systems;
+        this.warmUp = warmUp;
         this.timing = timing;
         this.repetitions = repetitions;
         this.runner = runner;
@@ -43,11 +47,20 @@ final class RecipeSuite {
         }
         List<Variant> order = new ArrayList<>(lines.keySet());
         order.removeIf(variant -> !systems.contains(variant.system()));
+        // Each turn has a new cluster, but the JVM keeps its compiled code.
+        for (Variant variant : order) {
+            Comparison line = Objects.requireNonNull(lines.get(variant));
+            if (!line.kind().isEvent()) {
+                warmUp.run(
+                        line.label() + "; " + variant.name(),
+                        turn -> measure(variant, turn).rate());
+            }
+        }
         Map<Variant, List<Sample>> samples = new HashMap<>();
         for (var turn : Runner.turns(List.of(comparisons), row -> order, repetitions)) {
             Variant variant = turn.system();
             Comparison line = Objects.requireNonNull(lines.get(variant));
-            Sample sample = measure(variant, timing(line.kind(), turn.repetition()));
+            Sample sample = measure(variant, timing);
             samples.computeIfAbsent(variant, key -> new ArrayList<>()).add(sample);
             runner.log(
                     line.label() + "; " + variant.name(),
@@ -60,12 +73,6 @@ final class RecipeSuite {
                     samples.getOrDefault(comparison.first(), List.of()),
                     samples.getOrDefault(comparison.second(), List.of()));
         }
-    }
-
-    private Timing timing(Comparison.Kind kind, int repetition) {
-        int divisor =
-                (repetition == 0 ? 1 : REPEATED_WARM_UP_DIVISOR) * (kind.isScaling() ? SCALING_WARM_UP_DIVISOR : 1);
-        return new Timing(timing.warmUp().dividedBy(divisor), timing.measured());
     }
 
     private Sample measure(Variant variant, Timing length) throws Exception {

@@ -4,6 +4,7 @@ import static io.zab.benchmarks.support.Figures.median;
 import static io.zab.benchmarks.support.Figures.number;
 
 import io.zab.benchmarks.load.Sample;
+import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import java.util.Collections;
 import java.util.List;
@@ -73,16 +74,16 @@ public final class Report {
             return "- | - | -";
         }
         if (Double.isNaN(samples.get(0).p50Nanos())) {
-            return number(median(samples, Sample::rate)) + " | - | -";
+            return Figures.spread(samples, Sample::rate) + " | - | -";
         }
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);
-        if (kind == Comparison.Kind.EVENT || kind == Comparison.Kind.SCALING_EVENT) {
+        if (kind.isEvent()) {
             // By nearest rank, the 99th percentile of up to 99 events is the slowest one.
             double[] sorted =
                     samples.stream().mapToDouble(Sample::p99Nanos).sorted().toArray();
             return "- | " + p50 + " | " + number(sorted[(int) Math.ceil(0.99 * sorted.length) - 1] / 1e6);
         }
-        return number(median(samples, Sample::rate)) + " | " + p50 + " | "
+        return Figures.spread(samples, Sample::rate) + " | " + p50 + " | "
                 + number(median(samples, Sample::p99Nanos) / 1e6);
     }
 

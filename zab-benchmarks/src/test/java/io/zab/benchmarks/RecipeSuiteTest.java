@@ -6,6 +6,7 @@ import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class RecipeSuiteTest {
     Path directory;
 
     @Test
-    void warmsUpEachSystemFullyOnceAndMeasuresASharedVariantOnce() throws Exception {
+    void warmsUpAllSystemsFirstAndMeasuresASharedVariantOnce() throws Exception {
         Variant put = variant(RecipeSystem.ZAB, "put", 90);
         List<Comparison> row = List.of(
                 new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(RecipeSystem.CURATOR, "Curator", 10)),
@@ -36,22 +37,32 @@ class RecipeSuiteTest {
 
         suite(List.of(RecipeSystem.values()), TIMING, 2).run(row, report);
 
-        assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "Curator 4", "log 4", "put 4");
+        assertThat(warmUps)
+                .containsExactly(
+                        "put 0",
+                        "Curator 0",
+                        "log 0",
+                        "put 16",
+                        "Curator 16",
+                        "log 16",
+                        "Curator 16",
+                        "log 16",
+                        "put 16");
         assertThat(report.markdown())
                 .containsSubsequence("Curator", "| 9.00 (9.00 to 9.00) |\n", "Bare log", "| 0.90 (0.90 to 0.90) |\n");
     }
 
     @Test
-    void shortensTheWarmUpOfRowsThatCompareSizes() throws Exception {
+    void measuresSingleEventsWithoutAWarmUp() throws Exception {
         Comparison sizes = new Comparison(
-                Comparison.Kind.SCALING,
+                Comparison.Kind.SCALING_EVENT,
                 "Put",
                 variant(RecipeSystem.ZAB, "small", 1),
                 variant(RecipeSystem.ZAB, "large", 1));
 
         suite(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
 
-        assertThat(warmUps).containsExactly("small 4", "large 4", "large 1", "small 1");
+        assertThat(warmUps).containsExactly("small 16", "large 16", "large 16", "small 16");
     }
 
     @Test
@@ -74,7 +85,8 @@ class RecipeSuiteTest {
 
     private RecipeSuite suite(List<RecipeSystem> systems, Timing timing, int repetitions) {
         DataDirectory data = new DataDirectory(new CommandLine(CommandSpec.create()), "--dir", directory);
-        return new RecipeSuite(data, systems, timing, repetitions, new Runner(new PrintWriter(Writer.nullWriter())));
+        Runner runner = new Runner(new PrintWriter(Writer.nullWriter()));
+        return new RecipeSuite(data, systems, new WarmUp(Duration.ZERO, runner), timing, repetitions, runner);
     }
 
     private Variant variant(RecipeSystem system, String name, double rate) {

@@ -16,7 +16,8 @@ class ReportTest {
                 List.of(new Sample(9_000, 1e6, 4e6), new Sample(2_000, 3e6, 5e6), new Sample(2_500, 2e6, 9e6)),
                 List.of(new Sample(1_000, 7e6, 8e6), new Sample(1_000, 7e6, 8e6), new Sample(500, 7e6, 8e6)));
 
-        assertThat(report.markdown()).contains("| 2,500 | 2 | 5 | 1,000 | 7 | 8 | 2.50 (2.00 to 9.00) |\n");
+        assertThat(report.markdown())
+                .contains("| 2,500 (2,000 to 9,000) | 2 | 5 | 1,000 (500 to 1,000) | 7 | 8 | 2.50 (2.00 to 9.00) |\n");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Locale;
 
 /** The rows of the {@code peers} command. Each measurement has new clients, and both systems run the same workload. */
 enum PeerRow {
+    FIRST_MINUTE(Peer.RABBITMQ, "The first minute of a new cluster's queue"),
     QUEUE(Peer.RABBITMQ, "Queue offer, take, ack, 1 KiB, 64 in flight"),
     DRAIN(Peer.RABBITMQ, "One consumer empties a backlog, 1 KiB, with prefetch"),
     SINGLY(Peer.RABBITMQ, "One consumer empties a backlog, 1 KiB, without prefetch"),
@@ -49,7 +50,7 @@ enum PeerRow {
     }
 
     private Sample messages(Broker broker, int backlog, Timing timing) throws Exception {
-        return this == QUEUE
+        return this == QUEUE || this == FIRST_MINUTE
                 ? Messages.measure(broker, 64, Cluster.NODES, KIB, timing)
                 : Drain.measure(broker, this == DRAIN, this == DRAIN ? backlog : (backlog + 9) / 10, KIB, timing);
     }
@@ -64,6 +65,6 @@ enum PeerRow {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,16 +1,14 @@
 package io.zab.benchmarks.peers;
 
 import io.zab.benchmarks.Report;
-import io.zab.benchmarks.clients.Servers;
-import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
-import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -27,22 +25,15 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         sortOptions = false)
 public final class PeersCommand implements Callable<Integer> {
-    private static final String ZAB = "zab";
-
-    /** The servers keep running, so later repetitions find their code compiled. */
-    private static final int REPEATED_WARM_UP_DIVISOR = 4;
 
     @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Rows to measure.")
     private List<PeerRow> rows = List.of(PeerRow.values());
 
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
-    private double seconds = 3;
+    private double seconds = 5;
 
-    @Option(
-            names = "--warmup",
-            description =
-                    "Seconds of load before the first measurement of each system and row. Later repetitions get a quarter.")
-    private double warmup = 12;
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
@@ -67,12 +58,14 @@ public final class PeersCommand implements Callable<Integer> {
     public Integer call() {
         CommandLine commandLine = spec.commandLine();
         Options.rejectThoseOfParent(commandLine);
-        Timing timing = new Timing(
-                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
         Options.positive(commandLine, "--repetitions", repetitions);
         Options.positive(commandLine, "--backlog", backlog);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
+        WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
+        Timing firstMinute =
+                new Timing(Duration.ZERO, Options.duration(commandLine, "--warmup", Math.min(60, warmup + seconds)));
         PrintWriter out = commandLine.getOut();
         out.printf(
                 "%s; --seconds %s --warmup %s --repetitions %d%n",
@@ -80,8 +73,9 @@ public final class PeersCommand implements Callable<Integer> {
         for (Peer peer : rows.stream().map(row -> row.peer).distinct().toList()) {
             if (Daemons.isInstalled(peer.program)) {
                 Report report = new Report(peer.title);
-                runner.attempt(
-                        peer.title, () -> data.inSubdirectory(home -> compare(peer, home, timing, runner, report)));
+                PeerSuite suite =
+                        new PeerSuite(peer, warmUp, firstMinute, timing, repetitions, backlog, runner, report);
+                runner.attempt(peer.title, () -> suite.run(rowsOf(peer), data));
                 out.print(report.markdown());
             } else {
                 out.printf(
@@ -90,35 +84,11 @@ public final class PeersCommand implements Callable<Integer> {
             }
             out.flush();
         }
+        out.printf("%s", warmUp.notes());
         return runner.status();
     }
 
     private List<PeerRow> rowsOf(Peer peer) {
         return rows.stream().filter(row -> row.peer == peer).distinct().toList();
-    }
-
-    /** Both clusters stay up for all rows. A failure ends them, because it may have left messages or holds behind. */
-    private Report compare(Peer peer, Path home, Timing timing, Runner runner, Report report) throws Exception {
-        Timing repeated = new Timing(timing.warmUp().dividedBy(REPEATED_WARM_UP_DIVISOR), timing.measured());
-        try (Servers servers = new Servers(home, false);
-                Daemons daemons = new Daemons(home)) {
-            List<Integer> peerPorts = peer.start(daemons, home);
-            for (PeerRow row : rowsOf(peer)) {
-                List<Sample> own = new ArrayList<>();
-                List<Sample> other = new ArrayList<>();
-                for (var turn : Runner.turns(List.of(row), each -> List.of(ZAB, peer.title), repetitions)) {
-                    boolean isZab = turn.system().equals(ZAB);
-                    Timing length = turn.repetition() == 0 ? timing : repeated;
-                    System.gc(); // The previous measurement's garbage must not count against this one.
-                    Sample sample = isZab
-                            ? row.measureZab(servers.portsFromLeader(), backlog, length)
-                            : row.measurePeer(peerPorts, backlog, length);
-                    (isZab ? own : other).add(sample);
-                    runner.log(row.label + "; " + turn.system(), Figures.number(sample.rate()) + " per second");
-                }
-                report.add(row.label, own, other);
-            }
-        }
-        return report;
     }
 }

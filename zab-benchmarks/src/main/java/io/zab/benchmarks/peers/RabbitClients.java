@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class RabbitClients implements Broker, AutoCloseable {
     private static final String QUEUE = "queue";
 
-    /** The default of Spring's listeners. */
-    private static final int PREFETCH = 250;
+    /** The largest prefetch of zab, plus the message that is being handled. */
+    private static final int PREFETCH = 129;
 
     private static final int PERSISTENT = 2;
 

@@ -12,6 +12,7 @@ import java.util.List;
  * What one run measures.
  *
  * @param kills the kills per system and repetition
+ * @param timing the limit of the warm-up, and the measured time
  * @param killWarmUp the warm-up before each kill of a cluster except the first
  * @param jvmOptions the options of every measured JVM
  */

@@ -4,6 +4,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -61,14 +63,15 @@ public final class ReplicationCommand implements Callable<Integer> {
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
     private double seconds = 5;
 
-    @Option(names = "--warmup", description = "Seconds of load before each measurement and a cluster's first kill.")
-    private double warmup = 20;
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(
             names = "--kill-warmup",
             paramLabel = "SECONDS",
             showDefaultValue = Visibility.NEVER,
-            description = "Seconds of load before each later kill. The default is a quarter of --warmup.")
+            description =
+                    "Seconds of load before each kill; four times as many before a cluster's first. The default is 5, or less with a short --warmup.")
     private @Nullable Double killWarmup;
 
     @Option(names = "--repetitions", description = "Measurements per system and row.")
@@ -139,7 +142,9 @@ public final class ReplicationCommand implements Callable<Integer> {
                 Options.positive(commandLine, "--repetitions", repetitions),
                 Options.positive(commandLine, "--kills", kills),
                 new Timing(warmUp, Options.duration(commandLine, "--seconds", seconds)),
-                killWarmup == null ? warmUp.dividedBy(4) : Options.duration(commandLine, "--kill-warmup", killWarmup),
+                killWarmup == null
+                        ? Collections.min(List.of(Duration.ofSeconds(5), warmUp.dividedBy(4)))
+                        : Options.duration(commandLine, "--kill-warmup", killWarmup),
                 Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
         if (plan.measurements().isEmpty()) {
             throw new ParameterException(

@@ -2,9 +2,11 @@ package io.zab.benchmarks.replication;
 
 import static io.zab.benchmarks.support.Figures.number;
 
+import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Runner.Turn;
+import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
 import io.zab.benchmarks.voter.VoterJvm;
@@ -59,7 +61,7 @@ final class ReplicationSuite {
                     turn.system().label(),
                     () -> directory.inSubdirectory(data -> measure(turn, data)),
                     e -> record(
-                            new Result(turn.row(), turn.system(), setup, false, null, null, e.toString(), null),
+                            new Result(turn.row(), turn.system(), setup, false, false, null, null, e.toString(), null),
                             "no result"));
         }
         return results;
@@ -93,17 +95,28 @@ final class ReplicationSuite {
         if (row == Workload.READ_BESIDE_WRITES) {
             cluster.jvm(follower).keepWriting(follower, Workload.W1.payloadBytes());
         }
-        VoterJvm.Load load = new VoterJvm.Load(
-                row.inFlight(),
-                row.payloadBytes(),
-                row.isLinearizable(),
-                plan.timing().warmUp().toMillis(),
-                plan.timing().measured().toMillis(),
-                cluster.pids());
-        Throughput result = cluster.jvm(voter).measure(voter, load);
+        List<Throughput> turns = new ArrayList<>();
+        WarmUp.Turn load = timing -> {
+            Throughput turn = cluster.jvm(voter)
+                    .measure(
+                            voter,
+                            new VoterJvm.Load(
+                                    row.inFlight(),
+                                    row.payloadBytes(),
+                                    row.isLinearizable(),
+                                    timing.warmUp().toMillis(),
+                                    timing.measured().toMillis(),
+                                    cluster.pids()));
+            turns.add(turn);
+            return turn.perSecond();
+        };
+        boolean steady = new WarmUp(plan.timing().warmUp(), runner)
+                .run(position + measurement.system().label(), load);
+        load.rate(Timing.afterRamp(plan.timing().measured()));
+        Throughput result = turns.stream().reduce(Throughput::followedBy).orElseThrow();
         boolean leaderChanged = !cluster.awaitLeader().equals(leader);
         record(
-                new Result(row, measurement.system(), setup, leaderChanged, result, null, null, diskLimit),
+                new Result(row, measurement.system(), setup, leaderChanged, !steady, result, null, null, diskLimit),
                 number(result.perSecond()) + " per second, p50 " + number(result.p50Millis()) + " ms, p99.9 "
                         + number(result.p999Millis()) + " ms, " + number(result.cpuMicros()) + " us of CPU, "
                         + result.errors() + " errors"
@@ -112,12 +125,13 @@ final class ReplicationSuite {
     }
 
     private void killLeaders(Turn<Workload, Product> measurement, JvmCluster cluster) throws Exception {
-        LeaderKills kills = new LeaderKills(cluster, plan.timing().warmUp(), plan.killWarmUp());
+        LeaderKills kills = new LeaderKills(cluster, plan.killWarmUp().multipliedBy(4), plan.killWarmUp());
         for (int i = 0; i < plan.kills(); i++) {
             LeaderKills.Kill kill = kills.next();
             Result.Failover failover = new Result.Failover(kill.millis(), kill.errors());
             record(
-                    new Result(measurement.row(), measurement.system(), setup, false, null, failover, null, null),
+                    new Result(
+                            measurement.row(), measurement.system(), setup, false, false, null, failover, null, null),
                     number(kill.millis()) + " ms, " + kill.errors() + " errors");
             if (timelines) {
                 kill.timeline().forEach(progress::println);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param setup the machine and the options
  * @param leaderChanged whether the leader changed during a measurement under load
+ * @param unsteady whether the warm-up reached its limit
  * @param failure why the measurement has no result
  * @param diskLimit the {@link DiskLimit} of this row and repetition, in requests per second, if it was measured
  */
@@ -17,6 +18,7 @@ record Result(
         Product system,
         String setup,
         boolean leaderChanged,
+        boolean unsteady,
         @Nullable Throughput throughput,
         @Nullable Failover failover,
         @Nullable String failure,

@@ -4,6 +4,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,10 +38,8 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--seconds", description = "Measured seconds per load.")
     private double seconds = 3;
 
-    @Option(
-            names = "--warmup",
-            description = "Seconds of load before each measurement and each kill; three times as many at first.")
-    private double warmup = 2;
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(names = "--kills", description = "Killed leaders per cluster.")
     private int kills = 3;
@@ -91,8 +90,7 @@ public final class ScaleCommand implements Callable<Integer> {
             }
         }
         Options.positive(commandLine, "--kills", kills);
-        Timing timing = new Timing(
-                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
         DataDirectory data = new DataDirectory(commandLine, directory);
         DataDirectory observerData =
                 observerDirectory == null ? data : new DataDirectory(commandLine, "--observer-dir", observerDirectory);
@@ -101,12 +99,14 @@ public final class ScaleCommand implements Callable<Integer> {
         PrintWriter progress = commandLine.getErr();
         List<ScaleRun.Result> results = new ArrayList<>();
         Runner runner = new Runner(progress);
+        WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
         for (int count : counts) {
             runner.log(count + " observers", "starting");
             runner.attempt(count + " observers", () -> {
                 ScaleRun.Result result =
                         data.inSubdirectory(path -> observerData.inSubdirectory(observerPath -> ScaleRun.measure(
                                 count,
+                                warmUp,
                                 timing,
                                 kills,
                                 options,
@@ -129,7 +129,7 @@ public final class ScaleCommand implements Callable<Integer> {
                         kills,
                         observerCores == null ? "" : " --observer-cores " + observerCores,
                         observerDirectory == null ? "" : " --observer-dir " + observerDirectory,
-                        ScaleTable.markdown(results));
+                        ScaleTable.markdown(results) + warmUp.notes());
         return runner.status();
     }
 }

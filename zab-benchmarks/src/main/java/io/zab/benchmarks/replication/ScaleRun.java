@@ -2,6 +2,7 @@ package io.zab.benchmarks.replication;
 
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.Figures;
+import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
 import io.zab.benchmarks.voter.VoterJvm;
@@ -45,6 +46,7 @@ final class ScaleRun {
 
     static Result measure(
             int count,
+            WarmUp warmUp,
             Timing timing,
             int kills,
             List<String> jvmOptions,
@@ -55,37 +57,42 @@ final class ScaleRun {
         voterOptions.add("-D" + VoterJvm.DYNAMIC_PROPERTY + "=true");
         try (JvmCluster voters = JvmCluster.start(Product.ZAB, Workload.THREE_JVMS, directory, voterOptions);
                 ObserverJvms observers = ObserverJvms.start(voters.layout(), count, placement, jvmOptions)) {
-            return new ScaleRun(voters, observers, timing).run(count, kills);
+            return new ScaleRun(voters, observers, timing).run(count, warmUp, kills);
         }
     }
 
-    private Result run(int count, int kills) throws Exception {
+    private Result run(int count, WarmUp warmUp, int kills) throws Exception {
         awaitObservers();
         JvmCluster.Leader leader = voters.awaitLeader();
+        for (int inFlight : List.of(IN_FLIGHT, 1)) {
+            warmUp.run(
+                    count + " observers, " + inFlight + " in flight",
+                    turn -> load(leader, inFlight, turn).perSecond());
+        }
+        awaitObservers();
         List<Throughput> loaded = new ArrayList<>();
         List<Throughput> stalled = new ArrayList<>();
         List<Throughput> single = new ArrayList<>();
         double catchUpMillis = 0;
         // The loads alternate, because the speed of the disk drifts.
         for (int repetition = 0; repetition < REPETITIONS; repetition++) {
-            // The first load also warms up the JVMs.
-            loaded.add(load(leader, IN_FLIGHT, timing.warmUp().multipliedBy(repetition == 0 ? 3 : 1)));
+            loaded.add(load(leader, IN_FLIGHT, timing));
             long ended = System.nanoTime();
             awaitObservers();
             catchUpMillis = Math.max(catchUpMillis, (System.nanoTime() - ended) / 1e6);
             if (count > 0) {
                 // No warm-up, because the leader soon drops a stalled observer.
                 observers.first().pause();
-                stalled.add(load(leader, IN_FLIGHT, Duration.ZERO));
+                stalled.add(load(leader, IN_FLIGHT, new Timing(Duration.ZERO, timing.measured())));
                 observers.first().resume();
                 awaitObservers();
             }
-            single.add(load(leader, 1, timing.warmUp()));
+            single.add(load(leader, 1, timing));
         }
         if (!voters.awaitLeader().equals(leader)) {
             throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
         }
-        LeaderKills killer = new LeaderKills(voters, timing.warmUp(), timing.warmUp());
+        LeaderKills killer = new LeaderKills(voters, timing.measured(), timing.measured());
         List<LeaderKills.Kill> failovers = new ArrayList<>();
         while (failovers.size() < kills) {
             LeaderKills.Kill kill = killer.next();
@@ -107,13 +114,14 @@ final class ScaleRun {
                 null);
     }
 
-    private Throughput load(JvmCluster.Leader leader, int inFlight, Duration warmUp) throws Exception {
+    private Throughput load(JvmCluster.Leader leader, int inFlight, Timing length) throws Exception {
         VoterJvm jvm = voters.jvm(leader.voter());
         List<Long> pids = List.of(jvm.process().pid());
-        long measuredMillis = timing.measured().toMillis();
+        long measuredMillis = length.measured().toMillis();
         return jvm.measure(
                 leader.voter(),
-                new VoterJvm.Load(inFlight, PAYLOAD_BYTES, false, warmUp.toMillis(), measuredMillis, pids));
+                new VoterJvm.Load(
+                        inFlight, PAYLOAD_BYTES, false, length.warmUp().toMillis(), measuredMillis, pids));
     }
 
     private void awaitObservers() throws Exception {

@@ -58,10 +58,12 @@ final class Table {
 
     private static String errors(Summary summary) {
         long failed = summary.results().size() - summary.count();
+        long unsteady = summary.results().stream().filter(Result::unsteady).count();
         long leaderChanges =
                 summary.results().stream().filter(Result::leaderChanged).count();
         return String.format(Locale.ROOT, "%,d", summary.errors())
                 + (failed == 0 ? "" : "; failed runs: " + failed)
+                + (unsteady == 0 ? "" : "; runs that never became steady: " + unsteady)
                 + (leaderChanges == 0 ? "" : "; runs with a new leader: " + leaderChanges);
     }
 }

@@ -58,7 +58,8 @@ enum Workload {
     boolean includes(Product system) {
         return switch (this) {
             case W1, W16, W256, FAILOVER -> true;
-            case TYPED, LINEARIZABLE_READS, READ_BESIDE_WRITES -> !system.isPeer();
+            case TYPED -> !system.isPeer() || system == Product.JGROUPS || system == Product.JGROUPS_NODELAY;
+            case LINEARIZABLE_READS, READ_BESIDE_WRITES -> !system.isPeer();
             default -> system != Product.RATIS && system != Product.JRAFT;
         };
     }

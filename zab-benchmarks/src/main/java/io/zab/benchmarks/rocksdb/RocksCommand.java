@@ -3,6 +3,8 @@ package io.zab.benchmarks.rocksdb;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -32,8 +34,11 @@ public final class RocksCommand implements Callable<Integer> {
     @Option(names = "--mib", description = "The small state in MiB. The large one is four times that.")
     private int mib = 512;
 
-    @Option(names = "--turns", description = "Measured turns of writes per cluster, after as many to warm up.")
-    private int turns = 4;
+    @Option(names = "--turns", description = "Measured turns of writes, or full copies, per cluster.")
+    private int turns = 3;
+
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(
             names = "--copies",
@@ -56,23 +61,23 @@ public final class RocksCommand implements Callable<Integer> {
         if (mib < MIB_MIN || mib > MIB_MAX) {
             throw new ParameterException(commandLine, "--mib is " + mib + ". Use " + MIB_MIN + " to " + MIB_MAX);
         }
-        if (turns < 1 || turns > RocksSuite.TURNS_MAX) {
-            throw new ParameterException(
-                    commandLine,
-                    "--turns is " + turns + ". Use 1 to " + RocksSuite.TURNS_MAX
-                            + "; more would exceed the large state");
-        }
+        Options.positive(commandLine, "--turns", turns);
         if (!Files.exists(TableNode.IO_COUNTERS)) {
             throw new ParameterException(commandLine, "This system has no " + TableNode.IO_COUNTERS + ". Run on Linux");
         }
         DataDirectory data = new DataDirectory(commandLine, directory);
-        RocksSuite suite = new RocksSuite(mib, turns, commandLine.getErr());
+        Runner runner = new Runner(commandLine.getErr());
+        WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
+        RocksSuite suite = new RocksSuite(mib, turns, warmUp, runner);
         MarkdownTable table = data.inSubdirectory(copies ? suite::runCopies : suite::run);
         commandLine
                 .getOut()
                 .printf(
                         "%s; --mib %d %s%n%s",
-                        data.describeMachine(), mib, copies ? "--copies" : "--turns " + turns, table);
+                        data.describeMachine(),
+                        mib,
+                        (copies ? "--copies " : "") + "--turns " + turns,
+                        table + warmUp.notes());
         return 0;
     }
 }

@@ -1,36 +1,39 @@
 package io.zab.benchmarks.rocksdb;
 
 import static io.zab.benchmarks.support.Figures.median;
-import static io.zab.benchmarks.support.Figures.number;
 
 import io.zab.benchmarks.rocksdb.TableNode.Start;
 import io.zab.benchmarks.rocksdb.TableNode.Status;
+import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
+import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /** Grows one cluster from the small state to the large one, and measures it on the way. */
 final class RocksSuite {
-    static final int TURNS_MAX = 7;
     private static final int ROWS_PER_MIB = (1 << 20) / Table.ROW_BYTES;
     private static final int IN_FLIGHT = 256;
 
     private final int smallMib;
     private final int largeMib;
     private final int turns;
-    private final PrintWriter progress;
-    private final long began = System.nanoTime();
-    private final MarkdownTable table = new MarkdownTable(1, "Measurement | Result");
+    private final WarmUp warmUp;
+    private final Runner runner;
+    private final Map<String, List<Double>> figures = new LinkedHashMap<>();
 
     /** The starts of all nodes, in turn. */
     private record Restarts(List<Start> killed, List<Start> closed) {}
@@ -38,61 +41,69 @@ final class RocksSuite {
     /** The writes per second of both clusters in one turn. */
     private record Turn(double onDisk, double plain) {}
 
-    RocksSuite(int smallMib, int turns, PrintWriter progress) {
+    RocksSuite(int smallMib, int turns, WarmUp warmUp, Runner runner) {
         this.smallMib = smallMib;
         this.largeMib = 4 * smallMib;
         this.turns = turns;
-        this.progress = progress;
+        this.warmUp = warmUp;
+        this.runner = runner;
     }
 
     MarkdownTable run(Path root) throws Exception {
         try (TableCluster cluster = new TableCluster(root.resolve("on-disk"), TableNode.Kind.ROWS)) {
             cluster.startAll();
             Restarts small = restartAt(cluster, smallMib);
-            try (TableCluster plain = new TableCluster(root.resolve("plain"), TableNode.Kind.PLAIN)) {
-                plain.startAll();
-                plain.growTo((long) smallMib * ROWS_PER_MIB);
-                compareWrites(cluster, plain);
-            }
             Restarts large = restartAt(cluster, largeMib);
             addRatio("After a kill", small.killed, large.killed);
             addRatio("After a close", small.closed, large.closed);
             replaceFollower(cluster, "Empty node");
+            try (TableCluster plain = new TableCluster(root.resolve("plain"), TableNode.Kind.PLAIN)) {
+                plain.startAll();
+                plain.growTo((long) largeMib * ROWS_PER_MIB);
+                compareWrites(cluster, plain);
+            }
         }
-        return table;
+        return table();
     }
 
     /** Compares the kinds of full copy at the small size, and runs a long query. */
     MarkdownTable runCopies(Path root) throws Exception {
-        double byRows;
-        try (TableCluster cluster = new TableCluster(root.resolve("rows"), TableNode.Kind.ROWS)) {
-            fill(cluster);
-            byRows = replaceFollower(cluster, "By rows");
-        }
-        try (TableCluster cluster = new TableCluster(root.resolve("files"), TableNode.Kind.FILES)) {
-            fill(cluster);
-            int receiver = cluster.follower();
-            double byFiles = replaceFollower(cluster, "By files");
+        try (TableCluster rows = new TableCluster(root.resolve("rows"), TableNode.Kind.ROWS);
+                TableCluster files = new TableCluster(root.resolve("files"), TableNode.Kind.FILES)) {
+            for (TableCluster cluster : List.of(rows, files)) {
+                cluster.startAll();
+                cluster.growTo((long) smallMib * ROWS_PER_MIB);
+            }
+            List<Double> byRows = new ArrayList<>();
+            List<Double> byFiles = new ArrayList<>();
+            for (var turn : Runner.turns(List.of(root), any -> List.of(rows, files), turns)) {
+                boolean copiesRows = turn.system().equals(rows);
+                purgeLog(turn.system());
+                (copiesRows ? byRows : byFiles)
+                        .add(replaceFollower(turn.system(), copiesRows ? "By rows" : "By files"));
+            }
+            int receiver = files.follower();
             // The stored checksum travels with the files, so only a scan checks them.
-            cluster.query(receiver, Duration.ZERO);
-            queryLeader(cluster);
-            cluster.stop(receiver, true);
-            double byCp = copyAndSync(cluster.directory(receiver).resolve("state"), root.resolve("cp"));
-            add("cp with fsync: seconds", number(byCp));
-            add("Time by files / by rows", number(byFiles / byRows));
-            add("Time by files / cp", number(byFiles / byCp));
+            files.query(receiver, Duration.ZERO);
+            queryLeader(files);
+            files.stop(receiver, true);
+            List<Double> byCp = new ArrayList<>();
+            for (int turn = 0; turn < turns; turn++) {
+                byCp.add(copyAndSync(files.directory(receiver).resolve("state"), root.resolve("cp-" + turn)));
+            }
+            add("cp with fsync: seconds", byCp, seconds -> seconds);
+            double median = median(byFiles, seconds -> seconds);
+            add("Time by files / by rows", median / median(byRows, seconds -> seconds));
+            add("Time by files / cp", median / median(byCp, seconds -> seconds));
         }
-        return table;
+        return table();
     }
 
-    /** Leaves the last tenth in the memtable, which a copy of the files must flush on the apply thread. */
-    private void fill(TableCluster cluster) throws Exception {
-        long rows = (long) smallMib * ROWS_PER_MIB;
-        cluster.startAll();
-        cluster.growTo(rows - rows / 10);
+    /** Also discards the last full copy. It leaves rows in the memtable, which a copy of the files must flush on the apply thread. */
+    private void purgeLog(TableCluster cluster) throws Exception {
         cluster.checkpoint();
         cluster.checkpoint();
-        cluster.growTo(rows);
+        cluster.growTo(cluster.status(cluster.leader()).rows() + (long) smallMib * ROWS_PER_MIB / 32);
     }
 
     /** The leader still holds its lock from {@link #replaceFollower}. */
@@ -100,12 +111,12 @@ final class RocksSuite {
         int leader = cluster.leader();
         TableNode.Query query = cluster.query(leader, Duration.ofSeconds(10));
         cluster.check();
-        add("Query: seconds", number(query.seconds()));
-        add("Query: scans of all rows", number(query.scans()));
-        add("Query: lone writes per second beside it", number(query.writes() / query.seconds()));
-        add("Query: lone writes per second afterwards", number(rate(cluster, (int) query.writes() / 4 + 1, 1, true)));
-        add("Query: slowest write, ms", number(query.slowestWriteSeconds() * 1e3));
-        add("Query: lost locks", number(cluster.status(leader).holdsLock() ? 0 : 1));
+        add("Query: seconds", query.seconds());
+        add("Query: scans of all rows", query.scans());
+        add("Query: lone writes per second beside it", query.writes() / query.seconds());
+        add("Query: lone writes per second afterwards", rate(cluster, (int) query.writes() / 4 + 1, 1, true));
+        add("Query: slowest write, ms", query.slowestWriteSeconds() * 1e3);
+        add("Query: lost locks", cluster.status(leader).holdsLock() ? 0 : 1);
     }
 
     private static double copyAndSync(Path from, Path to) throws Exception {
@@ -132,7 +143,7 @@ final class RocksSuite {
         Restarts restarts = new Restarts(
                 restartEach(cluster, false, mib + " MiB, after a kill", mib),
                 restartEach(cluster, true, mib + " MiB, after a close", mib));
-        add(mib + " MiB: exports in both rolling restarts", number(cluster.total(Status::exports) - exports));
+        add(mib + " MiB: exports in both rolling restarts", cluster.total(Status::exports) - exports);
         return restarts;
     }
 
@@ -144,21 +155,22 @@ final class RocksSuite {
             cluster.check();
         }
         double stateBytes = mib * 0x1p20;
-        add(label + ": seconds until ready", spread(starts, Start::seconds));
-        add(label + ": bytes read / state", spread(starts, start -> start.readBytes() / stateBytes));
-        add(label + ": bytes written / state", spread(starts, start -> start.writtenBytes() / stateBytes));
+        add(label + ": seconds until ready", starts, Start::seconds);
+        add(label + ": bytes read / state", starts, start -> start.readBytes() / stateBytes);
+        add(label + ": bytes written / state", starts, start -> start.writtenBytes() / stateBytes);
         return starts;
     }
 
     private void addRatio(String label, List<Start> small, List<Start> large) {
         add(
                 label + ": time until ready, " + largeMib + " MiB / " + smallMib + " MiB",
-                number(median(large, Start::seconds) / median(small, Start::seconds)));
+                median(large, Start::seconds) / median(small, Start::seconds));
     }
 
     private void compareWrites(TableCluster cluster, TableCluster plain) throws Exception {
         // With the default sizes, a turn is about as long as the interval between checkpoints.
         int rows = (largeMib - smallMib) * ROWS_PER_MIB / 16;
+        long written = cluster.status(1).rows();
         long checkpoints = cluster.total(Status::checkpoints);
         long exportedBytes = cluster.total(Status::exportedBytes);
         compare(cluster, plain, rows, IN_FLIGHT, true);
@@ -166,9 +178,10 @@ final class RocksSuite {
         exportedBytes = cluster.total(Status::exportedBytes) - exportedBytes;
         long checkpointBytes =
                 snapshots(cluster, 1).stream().mapToLong(File::length).max().orElseThrow();
-        double logBytes = 2.0 * turns * rows * Table.ROW_BYTES * TableCluster.IDS.size();
-        add("Checkpoints of all nodes in these turns", checkpoints + " of " + checkpointBytes + " bytes");
-        add("Snapshot bytes / log bytes", number((checkpoints * checkpointBytes + exportedBytes) / logBytes));
+        double logBytes = (double) (cluster.status(1).rows() - written) * Table.ROW_BYTES * TableCluster.IDS.size();
+        add("Checkpoints of all nodes in these turns", checkpoints);
+        add("Bytes of a checkpoint", checkpointBytes);
+        add("Snapshot bytes / log bytes", (checkpoints * checkpointBytes + exportedBytes) / logBytes);
 
         // A lone write shows the cost of applying only what the node's own log holds durably.
         compare(cluster, plain, rows / 256, 1, true);
@@ -177,20 +190,20 @@ final class RocksSuite {
 
     private void compare(TableCluster cluster, TableCluster plain, int rows, int inFlight, boolean atLeader)
             throws Exception {
-        List<Turn> all = new ArrayList<>();
-        for (int turn = 0; turn < 2 * turns; turn++) {
+        String label = inFlight + " in flight at " + (atLeader ? "the leader" : "a follower");
+        warmUp.run(label + ", on disk", any -> rate(cluster, rows, inFlight, atLeader));
+        warmUp.run(label + ", plain", any -> rate(plain, rows, inFlight, atLeader));
+        List<Turn> warm = new ArrayList<>();
+        for (int turn = 0; turn < turns; turn++) {
             // The order alternates, so that a drift of the machine's speed favours neither cluster.
             boolean plainFirst = turn % 2 == 0;
             double first = rate(plainFirst ? plain : cluster, rows, inFlight, atLeader);
             double second = rate(plainFirst ? cluster : plain, rows, inFlight, atLeader);
-            all.add(plainFirst ? new Turn(second, first) : new Turn(first, second));
-            report(all.get(turn).toString());
+            warm.add(plainFirst ? new Turn(second, first) : new Turn(first, second));
         }
-        List<Turn> warm = all.subList(turns, all.size());
-        String label = inFlight + " in flight at " + (atLeader ? "the leader" : "a follower");
-        add(label + ": on disk, per second", spread(warm, Turn::onDisk));
-        add(label + ": plain, per second", spread(warm, Turn::plain));
-        add(label + ": on disk / plain", spread(warm, turn -> turn.onDisk / turn.plain));
+        add(label + ": on disk, per second", warm, Turn::onDisk);
+        add(label + ": plain, per second", warm, Turn::plain);
+        add(label + ": on disk / plain", warm, turn -> turn.onDisk / turn.plain);
     }
 
     private static double rate(TableCluster cluster, int rows, int inFlight, boolean atLeader) throws Exception {
@@ -206,7 +219,7 @@ final class RocksSuite {
         List<Integer> others =
                 TableCluster.IDS.stream().filter(id -> id != empty).toList();
         cluster.stop(empty, true);
-        Files.move(cluster.directory(empty), cluster.directory(empty).resolveSibling("replaced"));
+        Files.move(cluster.directory(empty), cluster.directory(empty).resolveSibling("replaced-" + UUID.randomUUID()));
         long elections = 0;
         for (int id : others) {
             cluster.lock(id);
@@ -227,7 +240,7 @@ final class RocksSuite {
             }
             Thread.sleep(20);
         }
-        add(label + ": seconds until ready", number(start.get().seconds()));
+        add(label + ": seconds until ready", start.get().seconds());
         cluster.check();
 
         int lostLocks = 0;
@@ -236,15 +249,15 @@ final class RocksSuite {
             elections += status.elections();
             lostLocks += status.holdsLock() ? 0 : 1;
         }
-        add(label + ": exports", number(cluster.total(Status::exports) - exports));
-        add(label + ": seconds to fsync and verify the copy", installMillis < 0 ? "-" : number(installMillis / 1e3));
-        add(
-                label + ": times that it lost its leader",
-                number(cluster.status(empty).elections()));
-        add(label + ": slowest write at the leader, ms", number(slowestWrite * 1e3));
-        add(label + ": new epochs", number(cluster.status(leader).epoch() - epoch));
-        add(label + ": elections on the other nodes", number(elections));
-        add(label + ": lost locks", number(lostLocks));
+        add(label + ": exports", cluster.total(Status::exports) - exports);
+        if (installMillis >= 0) {
+            add(label + ": seconds to fsync and verify the copy", installMillis / 1e3);
+        }
+        add(label + ": times that it lost its leader", cluster.status(empty).elections());
+        add(label + ": slowest write at the leader, ms", slowestWrite * 1e3);
+        add(label + ": new epochs", cluster.status(leader).epoch() - epoch);
+        add(label + ": elections on the other nodes", elections);
+        add(label + ": lost locks", lostLocks);
         return start.get().seconds();
     }
 
@@ -255,18 +268,18 @@ final class RocksSuite {
         return List.of(Objects.requireNonNullElse(files, new File[0]));
     }
 
-    private static <T> String spread(List<T> samples, ToDoubleFunction<T> figure) {
-        var range = samples.stream().mapToDouble(figure).summaryStatistics();
-        return number(median(samples, figure)) + " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")";
+    private <T> void add(String measurement, List<T> samples, ToDoubleFunction<T> figure) {
+        samples.forEach(sample -> add(measurement, figure.applyAsDouble(sample)));
     }
 
-    private void add(String measurement, String result) {
-        table.add(measurement, result);
-        report(measurement + ": " + result);
+    private void add(String measurement, Number value) {
+        figures.computeIfAbsent(measurement, any -> new ArrayList<>()).add(value.doubleValue());
+        runner.log(measurement, Figures.number(value.doubleValue()));
     }
 
-    private void report(String line) {
-        progress.printf("%4.0f s  %s%n", (System.nanoTime() - began) / 1e9, line);
-        progress.flush();
+    private MarkdownTable table() {
+        MarkdownTable table = new MarkdownTable(1, "Measurement | Result");
+        figures.forEach((measurement, values) -> table.add(measurement, Figures.spread(values, value -> value)));
+        return table;
     }
 }

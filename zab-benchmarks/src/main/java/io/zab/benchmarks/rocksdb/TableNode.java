@@ -134,7 +134,9 @@ public final class TableNode implements MetricsListener {
             case "checkpoint" ->
                 Waits.get(node.admin().takeSnapshot(Waits.LIMIT)).toString();
             case "lock" -> {
-                hold = Waits.get(zab.lock("lock-" + node.status().id()).acquire());
+                if (hold == null || !hold.isValid()) {
+                    hold = Waits.get(zab.lock("lock-" + node.status().id()).acquire());
+                }
                 yield hold.token();
             }
             case "close" -> {

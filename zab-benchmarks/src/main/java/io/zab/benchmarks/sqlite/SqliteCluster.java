@@ -53,12 +53,15 @@ final class SqliteCluster implements AutoCloseable {
         return rate;
     }
 
-    /** Fills the database, wipes a follower, and returns the seconds until it is ready. */
-    double catchUp(int mib) throws Exception {
+    void fill(int mib) throws Exception {
         for (int i = 0; i < mib; i++) {
             ask(leader, "insert " + (1 << 20) / Transfers.MEMO_BYTES);
         }
-        // A node keeps the log since its last checkpoint but one.
+    }
+
+    /** Wipes a follower, and returns the seconds until it is ready. */
+    double catchUp() throws Exception {
+        // A node keeps the log since its last checkpoint but one. Purging the log also discards the last full copy.
         for (int round = 0; round < 2; round++) {
             ask(leader, "insert 1");
             check();

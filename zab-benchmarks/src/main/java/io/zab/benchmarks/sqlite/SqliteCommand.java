@@ -1,18 +1,19 @@
 package io.zab.benchmarks.sqlite;
 
+import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,10 @@ public final class SqliteCommand implements Callable<Integer> {
     private int mib = 512;
 
     @Option(names = "--turn-millis", description = "The duration of each turn of writes.")
-    private int turnMillis = 3_000;
+    private int turnMillis = 5_000;
+
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
@@ -65,55 +69,76 @@ public final class SqliteCommand implements Callable<Integer> {
                     commandLine, "--turn-millis is " + turnMillis + ". Use 1 to " + TURN_MILLIS_MAX);
         }
         DataDirectory data = new DataDirectory(commandLine, directory);
-        MarkdownTable table = data.inSubdirectory(this::measureWrites);
-        double files = data.inSubdirectory(root -> catchUp(root, false));
-        double rows = data.inSubdirectory(root -> catchUp(root, true));
-        table.add(
-                "Empty node, seconds; beside a copy by rows",
-                format("%.1f", files),
-                format("%.1f", rows),
-                format("%.2f", files / rows));
+        Runner runner = new Runner(commandLine.getErr());
+        WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
+        MarkdownTable table = data.inSubdirectory(root -> measureWrites(root, warmUp, runner));
+        data.inSubdirectory(root -> measureCopies(root, table, runner));
         commandLine
                 .getOut()
-                .printf("%s; --mib %d --turn-millis %d%n%s", data.describeMachine(), mib, turnMillis, table);
+                .printf(
+                        "%s; --mib %d --turn-millis %d%n%s",
+                        data.describeMachine(), mib, turnMillis, table + warmUp.notes());
         return 0;
     }
 
-    private double catchUp(Path root, boolean copiesRows) throws Exception {
-        try (SqliteCluster cluster = new SqliteCluster(root, copiesRows)) {
-            cluster.start();
-            return cluster.catchUp(mib);
+    private MarkdownTable measureCopies(Path root, MarkdownTable table, Runner runner) throws Exception {
+        try (SqliteCluster files = new SqliteCluster(root, false);
+                SqliteCluster rows = new SqliteCluster(root, true)) {
+            for (SqliteCluster cluster : List.of(files, rows)) {
+                cluster.start();
+                cluster.fill(mib);
+            }
+            Series byFiles = new Series("Seconds by files", any -> files.catchUp());
+            Series byRows = new Series("Seconds by rows", any -> rows.catchUp());
+            takeTurns(List.of(byFiles, byRows), runner);
+            compare(table, "Empty node, seconds; beside a copy by rows", byFiles, byRows);
+            return table;
         }
     }
 
-    private MarkdownTable measureWrites(Path root) throws Exception {
-        Duration turn = Duration.ofMillis(turnMillis);
-        Map<String, List<Double>> rates = new HashMap<>();
+    private MarkdownTable measureWrites(Path root, WarmUp warmUp, Runner runner) throws Exception {
+        MarkdownTable table = new MarkdownTable(1, "Measurement | zab-sqlite (range) | Other (range) | Ratio");
         try (SqliteCluster cluster = new SqliteCluster(root, false);
                 Connection plain = Transfers.openPlain(root.resolve("plain.db"))) {
             plain.unwrap(SQLiteConnection.class).getConnectionConfig().setGetGeneratedKeys(false);
             plain.createStatement().execute(Transfers.SCHEMA);
             PreparedStatement insert = plain.prepareStatement(Transfers.INSERT);
             cluster.start();
-            for (int i = 0; i <= TURNS; i++) {
-                // Three JVMs need longer to compile their code.
-                Duration replicated = i == 0 ? turn.multipliedBy(5) : turn;
-                for (int writers : List.of(WRITERS, 1)) {
-                    add(rates, "zab " + writers, cluster.write(writers, replicated));
-                    add(rates, "file " + writers, Writers.measure(writers, turn, () -> commit(insert, 1)));
+            Series batched = new Series(
+                    "Batched file",
+                    turn -> WRITERS * Writers.measure(1, turn.measured(), () -> commit(insert, WRITERS)));
+            for (int writers : List.of(1, WRITERS)) {
+                String load = writers + (writers == 1 ? " writer" : " writers");
+                Series own = new Series("zab-sqlite, " + load, turn -> cluster.write(writers, turn.measured()));
+                Series file = new Series(
+                        "One file, " + load,
+                        turn -> Writers.measure(writers, turn.measured(), () -> commit(insert, 1)));
+                List<Series> all = writers == 1 ? List.of(own, file) : List.of(own, file, batched);
+                for (Series each : all) {
+                    warmUp.run(each.name, each.turn);
                 }
-                add(rates, "batched", WRITERS * Writers.measure(1, turn, () -> commit(insert, WRITERS)));
+                takeTurns(all, runner);
+                compare(table, load + ", writes/s; beside one file", own, file);
+                if (writers > 1) {
+                    compare(table, "The same; beside one file with batched commits", own, batched);
+                }
             }
         }
-        MarkdownTable table = new MarkdownTable(1, "Measurement | zab-sqlite | Other | Ratio");
-        compare(table, "1 writer, writes/s; beside one file", median(rates, "zab 1"), median(rates, "file 1"));
-        compare(table, "64 writers, writes/s; beside one file", median(rates, "zab 64"), median(rates, "file 64"));
-        compare(
-                table,
-                "The same; beside one file with batched commits",
-                median(rates, "zab 64"),
-                median(rates, "batched"));
         return table;
+    }
+
+    private record Series(String name, WarmUp.Turn turn, List<Double> values) {
+        Series(String name, WarmUp.Turn turn) {
+            this(name, turn, new ArrayList<>());
+        }
+    }
+
+    private void takeTurns(List<Series> all, Runner runner) throws Exception {
+        for (var next : Runner.turns(List.of(all), row -> row, TURNS)) {
+            double value = next.system().turn.rate(new Timing(Duration.ZERO, Duration.ofMillis(turnMillis)));
+            next.system().values.add(value);
+            runner.log(next.system().name, Figures.number(value));
+        }
     }
 
     private synchronized int commit(PreparedStatement insert, int rows) throws SQLException {
@@ -125,24 +150,12 @@ public final class SqliteCommand implements Callable<Integer> {
         return rows;
     }
 
-    private static void add(Map<String, List<Double>> rates, String name, double rate) {
-        rates.computeIfAbsent(name, any -> new ArrayList<>()).add(rate);
-    }
-
-    /** Omits the warm-up. */
-    private static double median(Map<String, List<Double>> rates, String name) {
-        return Objects.requireNonNull(rates.get(name)).stream()
-                .skip(1)
-                .sorted()
-                .toList()
-                .get(TURNS / 2);
-    }
-
-    private static void compare(MarkdownTable table, String label, double own, double other) {
-        table.add(label, format("%,.0f", own), format("%,.0f", other), format("%.2f", own / other));
-    }
-
-    private static String format(String pattern, double value) {
-        return String.format(Locale.ROOT, pattern, value);
+    private static void compare(MarkdownTable table, String label, Series own, Series other) {
+        double ratio = Figures.median(own.values, value -> value) / Figures.median(other.values, value -> value);
+        table.add(
+                label,
+                Figures.spread(own.values, value -> value),
+                Figures.spread(other.values, value -> value),
+                Figures.number(ratio));
     }
 }

@@ -16,6 +16,13 @@ public final class Figures {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
+    /** Formats the median, and the range if there are several samples. */
+    public static <T> String spread(List<T> samples, ToDoubleFunction<T> figure) {
+        var range = samples.stream().mapToDouble(figure).summaryStatistics();
+        return number(median(samples, figure))
+                + (samples.size() == 1 ? "" : " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")");
+    }
+
     /** Rounds to three significant digits. */
     public static String number(double value) {
         BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros();

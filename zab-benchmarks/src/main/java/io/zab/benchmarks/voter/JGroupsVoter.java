@@ -5,6 +5,7 @@ import io.zab.benchmarks.support.NetworkDelay;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -37,6 +38,8 @@ final class JGroupsVoter implements Voter {
     private static final long LOG_BYTES_MAX = 100_000_000_000L;
 
     private static final byte[] EMPTY = {};
+
+    private static final boolean TYPED = Boolean.getBoolean(VoterJvm.TYPED_PROPERTY);
 
     private final RaftHandle handle;
 
@@ -109,7 +112,8 @@ final class JGroupsVoter implements Voter {
     @Override
     public void write(byte[] payload, Reply reply) throws Exception {
         long term = handle.currentTerm();
-        reply.completeWith(handle.setAsync(payload, 0, payload.length), term);
+        byte[] command = TYPED ? Orders.CODEC.encode(Orders.ORDER) : payload;
+        reply.completeWith(handle.setAsync(command, 0, command.length), term);
     }
 
     /** In version 1.1.4, a leader that has only reads to process answers them without waiting for a quorum. */
@@ -118,8 +122,9 @@ final class JGroupsVoter implements Voter {
         reply.completeWith(handle.getAsync(EMPTY, 0, 0), 0);
     }
 
-    /** Counts writes. An empty command reads the count. */
+    /** Counts writes, and decodes typed ones with the same codec as zab. An empty command reads the count. */
     private static final class Counter implements StateMachine {
+        private final Orders orders = new Orders();
         private long writes;
 
         @Override
@@ -128,6 +133,13 @@ final class JGroupsVoter implements Voter {
                 return ByteBuffer.allocate(Long.BYTES).putLong(writes).array();
             }
             writes++;
+            if (TYPED) {
+                try {
+                    orders.add(Orders.CODEC.decodePayload(ByteBuffer.wrap(command, offset, length)));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
             return EMPTY;
         }
 

@@ -38,18 +38,20 @@ public final class Orders implements TypedStateMachine<Orders.Command, Long> {
                     new Item("product-7730", 2, 15_900),
                     new Item("product-1264", 6, 175)));
 
+    static final Codec<Command> CODEC = Codec.records(Command.class);
+
     private long cents;
 
-    private Orders() {}
+    Orders() {}
 
     static Mount<Command, Long, Orders> mount() {
-        return Mount.of(1, "orders", 1, Codec.records(Command.class), new Orders());
+        return Mount.of(1, "orders", 1, CODEC, new Orders());
     }
 
     /** Returns the size of the encoded command. */
     public static int orderBytes() {
         try {
-            return Codec.records(Command.class).encode(ORDER).length;
+            return CODEC.encode(ORDER).length;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -57,6 +59,10 @@ public final class Orders implements TypedStateMachine<Orders.Command, Long> {
 
     @Override
     public Long apply(Command command, Transaction transaction) {
+        return add(command);
+    }
+
+    long add(Command command) {
         if (command instanceof Order order) {
             for (Item item : order.items()) {
                 cents += item.quantity() * item.cents();

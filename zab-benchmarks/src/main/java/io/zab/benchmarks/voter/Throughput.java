@@ -16,4 +16,15 @@ public record Throughput(
         double p999Millis,
         double cpuMicros,
         long errors,
-        @Nullable String lastError) {}
+        @Nullable String lastError) {
+    /** Returns the later figures, with the errors of both measurements. */
+    public Throughput followedBy(Throughput later) {
+        return new Throughput(
+                later.perSecond,
+                later.p50Millis,
+                later.p999Millis,
+                later.cpuMicros,
+                errors + later.errors,
+                later.lastError == null ? lastError : later.lastError);
+    }
+}

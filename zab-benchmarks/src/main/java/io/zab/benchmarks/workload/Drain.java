@@ -30,7 +30,6 @@ public final class Drain {
     public static Sample measure(Broker broker, boolean prefetch, int length, int bytes, Timing timing)
             throws Exception {
         Drain drain = new Drain(broker, prefetch, length, bytes);
-        drain.repeat(timing.warmUp());
         return new Sample(drain.repeat(timing.measured()), Double.NaN, Double.NaN);
     }
 

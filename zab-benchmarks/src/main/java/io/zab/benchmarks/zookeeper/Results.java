@@ -8,7 +8,6 @@ import io.zab.benchmarks.support.Runner;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +20,7 @@ final class Results {
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
-    private final Runner runner;
+    final Runner runner;
 
     Results(PrintWriter progress) {
         runner = new Runner(progress);
@@ -69,13 +68,7 @@ final class Results {
     }
 
     private static String cell(List<Figure> figures) {
-        if (figures.isEmpty()) {
-            return "-";
-        }
-        DoubleSummaryStatistics range =
-                figures.stream().mapToDouble(Figure::value).summaryStatistics();
-        return number(Figures.median(figures, Figure::value))
-                + (figures.size() == 1 ? "" : " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")");
+        return figures.isEmpty() ? "-" : Figures.spread(figures, Figure::value);
     }
 
     /** Divides the medians so that a ratio above 1 means that zab is ahead. */

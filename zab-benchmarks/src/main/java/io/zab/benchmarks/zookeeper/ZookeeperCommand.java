@@ -3,6 +3,7 @@ package io.zab.benchmarks.zookeeper;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,11 +39,11 @@ public final class ZookeeperCommand implements Callable<Integer> {
     @Option(names = "--systems", split = ",", paramLabel = "SYSTEM", description = "Systems to measure.")
     private List<Product> systems = List.of(Product.values());
 
-    @Option(names = "--warmup", description = "Seconds of load after the start of each cluster.")
-    private double warmup = 30;
+    @Option(names = "--warmup", description = WarmUp.HELP)
+    private double warmup = WarmUp.DEFAULT_SECONDS;
 
     @Option(names = "--seconds", description = "Seconds of each measurement under load, and of load before each kill.")
-    private double seconds = 3;
+    private double seconds = 5;
 
     @Option(names = "--repetitions", description = "Measurements under load, kills and restarts per system and row.")
     private int repetitions = 3;
@@ -105,7 +106,8 @@ public final class ZookeeperCommand implements Callable<Integer> {
         delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);
         Results results = new Results(commandLine.getErr());
-        new ZookeeperSuite(settings, EnumSet.copyOf(systems), EnumSet.copyOf(rows), results).measure(data);
+        WarmUp warmUp = new WarmUp(settings.warmUp(), results.runner);
+        new ZookeeperSuite(settings, warmUp, EnumSet.copyOf(systems), EnumSet.copyOf(rows), results).measure(data);
         commandLine
                 .getOut()
                 .printf(
@@ -116,7 +118,7 @@ public final class ZookeeperCommand implements Callable<Integer> {
                         seconds,
                         repetitions,
                         snapshotEvery,
-                        results.markdown());
+                        results.markdown() + warmUp.notes());
         return results.hasFailures() ? 1 : 0;
     }
 }

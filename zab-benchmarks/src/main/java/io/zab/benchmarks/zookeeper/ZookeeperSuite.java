@@ -3,8 +3,8 @@ package io.zab.benchmarks.zookeeper;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,19 +20,15 @@ final class ZookeeperSuite {
     private static final Set<Row> SMALL_TREE = EnumSet.range(Row.W1, Row.FAILOVER);
     private static final Set<Row> LARGE_TREE = EnumSet.range(Row.SNAPSHOT, Row.RESTART);
 
-    /** A long warm-up repeats the loads, because a later load can invalidate the compiled code of an earlier one. */
-    private static final int WARM_UP_PASS_SECONDS = 15;
-
-    /** A measurement begins after this fraction of its length, once the new sessions' requests are flowing. */
-    private static final int RAMP_DIVISOR = 10;
-
     private final Settings settings;
+    private final WarmUp warmUp;
     private final Set<Product> systems;
     private final Set<Row> rows;
     private final Results results;
 
-    ZookeeperSuite(Settings settings, Set<Product> systems, Set<Row> rows, Results results) {
+    ZookeeperSuite(Settings settings, WarmUp warmUp, Set<Product> systems, Set<Row> rows, Results results) {
         this.settings = settings;
+        this.warmUp = warmUp;
         this.systems = systems;
         this.rows = rows;
         this.results = results;
@@ -61,11 +57,21 @@ final class ZookeeperSuite {
         List<Ensemble> ensembles = new ArrayList<>();
         try {
             for (Product system : systems) {
-                results.attempt("the start or the warm-up", system, () -> ensembles.add(startWarm(system, directory)));
+                results.attempt(
+                        "the start or the warm-up",
+                        system,
+                        () -> ensembles.add(
+                                start(system, directory, selected(LOADS).isEmpty())));
             }
-            Timing timing = new Timing(settings.measured().dividedBy(RAMP_DIVISOR), settings.measured());
-            for (var turn : Runner.turns(selected(LOADS), row -> ensembles, settings.repetitions())) {
-                record(turn.row(), turn.system(), () -> List.of(measureLoad(turn.row(), turn.system(), timing)));
+            Timing timing = Timing.afterRamp(settings.measured());
+            // Each load is measured right after its warm-up, because another one can invalidate its compiled code.
+            for (Row row : selected(LOADS)) {
+                for (Ensemble ensemble : ensembles) {
+                    results.attempt("the warm-up", ensemble.system(), () -> warmUp(row, ensemble));
+                }
+                for (var turn : Runner.turns(List.of(row), each -> ensembles, settings.repetitions())) {
+                    record(row, turn.system(), () -> List.of(measureLoad(row, turn.system(), timing)));
+                }
             }
             for (Ensemble ensemble : ensembles) {
                 record(Row.IDLE, ensemble, () -> IdleSessions.measure(ensemble, settings.sessions(), settings.idle()));
@@ -80,7 +86,7 @@ final class ZookeeperSuite {
     }
 
     private boolean measureLargeTree(Product system, Path directory) throws Exception {
-        try (Ensemble ensemble = startWarm(system, directory)) {
+        try (Ensemble ensemble = start(system, directory, true)) {
             results.log(system, "Creating " + Figure.count(settings.nodes()) + " nodes");
             LargeTree tree = LargeTree.create(ensemble, settings.nodes());
             results.log(system, "The tree is complete");
@@ -93,24 +99,26 @@ final class ZookeeperSuite {
         }
     }
 
-    private Ensemble startWarm(Product system, Path directory) throws Exception {
-        results.log(system, "Starting and warming up three servers");
+    private Ensemble start(Product system, Path directory, boolean warm) throws Exception {
+        results.log(system, "Starting three servers");
         Ensemble ensemble = new Ensemble(system, directory, settings);
         try {
             ensemble.startMissing();
             ensemble.awaitLeader();
-            long passes = Math.max(1, settings.warmUp().toSeconds() / WARM_UP_PASS_SECONDS);
-            Timing slice = new Timing(Duration.ZERO, settings.warmUp().dividedBy(passes * LOADS.size()));
-            for (int pass = 0; pass < passes; pass++) {
-                for (Row row : LOADS) {
-                    measureLoad(row, ensemble, slice);
-                }
+            if (warm) {
+                warmUp(Row.W256, ensemble);
             }
             return ensemble;
         } catch (Exception e) {
             ensemble.close();
             throw e;
         }
+    }
+
+    private void warmUp(Row row, Ensemble ensemble) throws Exception {
+        warmUp.run(
+                ensemble.system().label() + ", row `" + row + "`",
+                turn -> measureLoad(row, ensemble, turn).value());
     }
 
     private Figure measureLoad(Row row, Ensemble ensemble, Timing timing) throws Exception {

@@ -134,7 +134,7 @@ class ReplicationCommandTest {
 
     @Test
     void failedMeasurementStaysInTheTableAndFailsTheCommand() throws Exception {
-        Result failed = new Result(Workload.W16, Product.JGROUPS, "setup", false, null, null, "no leader", null);
+        Result failed = new Result(Workload.W16, Product.JGROUPS, "setup", false, false, null, null, "no leader", null);
 
         assertThat(run("--from", file("a", load(Product.ZAB, 100), failed).toString()))
                 .isEqualTo(1);
@@ -181,7 +181,7 @@ class ReplicationCommandTest {
         "ZAB_TLS, follower, 1",
         "ZOOKEEPER, reads, 1",
         "ZOOKEEPER_TUNED, w1, 1",
-        "JGROUPS_NODELAY, w1, 1",
+        "JGROUPS_NODELAY, typed, 1",
         "JGROUPS, reads, 2",
         "RATIS, w16, 2",
         "JRAFT, w16, 2"
@@ -207,6 +207,7 @@ class ReplicationCommandTest {
         assertThat(Summary.byRow(ResultFile.read(results)))
                 .extracting(summaries -> summaries.get(0).count())
                 .containsExactly(1, kills);
+        assertThat(out.toString()).contains("runs that never became steady: 1");
         assertThat(ResultFile.read(results))
                 .allMatch(result -> (result.diskLimit() != null) == result.row().isWriteLoad());
         assertThat(ProcessHandle.current().children()).isEmpty();
@@ -244,10 +245,19 @@ class ReplicationCommandTest {
 
     private static Result load(Workload row, Product system, double perSecond, Double diskLimit) {
         return new Result(
-                row, system, "setup", false, new Throughput(perSecond, 2, 30, 40, 1, null), null, null, diskLimit);
+                row,
+                system,
+                "setup",
+                false,
+                false,
+                new Throughput(perSecond, 2, 30, 40, 1, null),
+                null,
+                null,
+                diskLimit);
     }
 
     private static Result kill(Product system, double millis) {
-        return new Result(Workload.FAILOVER, system, "setup", false, null, new Result.Failover(millis, 0), null, null);
+        return new Result(
+                Workload.FAILOVER, system, "setup", false, false, null, new Result.Failover(millis, 0), null, null);
     }
 }

@@ -19,7 +19,7 @@ class RocksCommandTest {
         StringWriter out = new StringWriter();
         int status = new CommandLine(new RocksCommand())
                 .setOut(new PrintWriter(out, true))
-                .execute("--mib=2", "--turns=1", "--dir=" + Path.of("target", "smoke-rocksdb"));
+                .execute("--mib=2", "--turns=1", "--warmup=0.1", "--dir=" + Path.of("target", "smoke-rocksdb"));
 
         assertThat(status).isZero();
         assertThat(out.toString())
@@ -39,13 +39,13 @@ class RocksCommandTest {
         StringWriter out = new StringWriter();
         int status = new CommandLine(new RocksCommand())
                 .setOut(new PrintWriter(out, true))
-                .execute("--copies", "--mib=2", "--dir=" + Path.of("target", "smoke-rocksdb"));
+                .execute("--copies", "--turns=2", "--mib=2", "--dir=" + Path.of("target", "smoke-rocksdb"));
 
         assertThat(status).isZero();
         assertThat(out.toString())
                 .contains(
-                        "| By rows: exports | 1 |",
-                        "| By files: exports | 1 |",
+                        "| By rows: exports | 1 (1 to 1) |",
+                        "| By files: exports | 1 (1 to 1) |",
                         "| Time by files / cp |",
                         "| Query: lost locks | 0 |");
     }

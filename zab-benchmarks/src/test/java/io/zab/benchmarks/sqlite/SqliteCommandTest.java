@@ -16,7 +16,7 @@ class SqliteCommandTest {
         StringWriter out = new StringWriter();
         int status = new CommandLine(new SqliteCommand())
                 .setOut(new PrintWriter(out, true))
-                .execute("--mib=2", "--turn-millis=100", "--dir=" + Path.of("target", "smoke-sqlite"));
+                .execute("--mib=2", "--warmup=0.1", "--turn-millis=100", "--dir=" + Path.of("target", "smoke-sqlite"));
 
         System.out.println(out);
         assertThat(status).isZero();
