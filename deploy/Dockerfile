@@ -3,6 +3,7 @@ FROM eclipse-temurin:17-jre
 ADD zab.tar.gz /opt/
 RUN install -d -o 1000 -g 1000 /data /backups
 ENV PATH=/opt/zab/bin:$PATH
+RUN zab --archive-classes || true
 ENV ZAB_JAVA_OPTS=-XX:MaxRAMPercentage=60
 USER 1000:1000
 WORKDIR /data
