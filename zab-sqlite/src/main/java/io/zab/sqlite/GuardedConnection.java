@@ -28,6 +28,7 @@ abstract class GuardedConnection {
 
     private final Connection lent;
     private final Set<AutoCloseable> unclosed = new LinkedHashSet<>();
+    private final GeneratedKeys keys = new GeneratedKeys();
     private int savepoints;
     private int rollbacks;
     private int writes;
@@ -199,7 +200,13 @@ abstract class GuardedConnection {
 
         private @Nullable Object call(Method method, Object[] args) throws SQLException {
             try {
-                return method.invoke(target, args);
+                keys.beforeCall(target, method.getName());
+                Object result = method.invoke(target, args);
+                keys.afterCall(target, method.getName());
+                return result;
+            } catch (SQLException e) {
+                onFailure(e);
+                throw e;
             } catch (ReflectiveOperationException e) {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
                 if (target instanceof ResultSet

@@ -22,6 +22,10 @@ final class LogFunctions implements AutoCloseable {
 
     private static final List<String> REFUSED =
             List.of("sqlite_version", "sqlite_source_id", "sqlite_compileoption_get", "sqlite_compileoption_used");
+
+    /** The driver adds these. They ignore SQLite's limit on a value's size, and report it as a node's lack of memory. */
+    private static final List<String> UNBOUNDED = List.of("padl", "padr", "padc", "replicate");
+
     private static final int RANDOM_BYTES_MAX = 16 << 20;
 
     private interface Body {
@@ -66,6 +70,11 @@ final class LogFunctions implements AutoCloseable {
                 args -> randomBytes(
                         calculate("CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
         define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
+        for (String name : UNBOUNDED) {
+            define(name, 2, Function.FLAG_DETERMINISTIC, args -> {
+                throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
+            });
+        }
         for (String name : REFUSED) {
             define(name, -1, 0, args -> {
                 throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");

@@ -150,10 +150,10 @@ final class Writer implements AutoCloseable {
             db.update("BEGIN IMMEDIATE");
             inTransaction = true;
         }
-        db.update("SAVEPOINT zab_command");
         // These set last_insert_rowid() and changes() to 0, also for the driver's generated keys and update counts.
         db.update("REPLACE INTO zab_local_reset VALUES (0)");
         db.update("DELETE FROM zab_local_reset WHERE id = 1");
+        db.update("SAVEPOINT zab_command");
         functions.begin(transaction, script);
     }
 
@@ -282,12 +282,10 @@ final class Writer implements AutoCloseable {
         private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
             T result;
             running = this;
-            db.connection.getConnectionConfig().setGetGeneratedKeys(true);
             try {
                 result = work.run(this);
             } finally {
                 running = null;
-                db.connection.getConnectionConfig().setGetGeneratedKeys(false);
             }
             requireUsable();
             if (changesSchema) {

@@ -76,6 +76,10 @@ class CommandTest {
                 SELECT datetime(0, 'Local' || 'Time') => localtime
                 SELECT datetime(0, 'utc') => utc
                 SELECT randomblob(2e9) => randomblob
+                SELECT replicate('ab', 2e9) => replicate
+                SELECT padl('a', 3e9) => padl
+                SELECT padr('a', 3e9) => padr
+                SELECT padc('a', 3e9) => padc
                 CREATE INDEX age ON t (julianday('now') - id) => 'now'
                 INSERT INTO t VALUES (9223372036854775807, 1) => rowid
                 INSERT OR IGNORE INTO t VALUES (9223372036854775807, 1), (NULL, 2) => rowid
@@ -144,6 +148,24 @@ class CommandTest {
                 .startsWith(REJECTED);
         assertThat(db.run(c -> c.unwrap(SQLiteConnection.class))).contains("is refused");
         assertValuesSurviveACrash("first kept");
+    }
+
+    @Test
+    void eachStatementKeepsItsOwnGeneratedKey() throws Exception {
+        assertThat(db.run(c -> {
+                    var prepared = c.prepareStatement("INSERT INTO t VALUES (?1, ?1)");
+                    var plain = c.createStatement();
+                    prepared.setInt(1, 70);
+                    prepared.executeUpdate();
+                    long first = prepared.getGeneratedKeys().getLong(1);
+                    prepared.setInt(1, 71);
+                    prepared.execute();
+                    plain.executeUpdate("INSERT INTO t VALUES (80, 80)");
+                    c.createStatement().execute("INSERT INTO t VALUES (90, 90)");
+                    return first + " " + prepared.getGeneratedKeys().getLong(1) + " "
+                            + plain.getGeneratedKeys().getLong(1);
+                }))
+                .isEqualTo("70 71 80");
     }
 
     @Test
