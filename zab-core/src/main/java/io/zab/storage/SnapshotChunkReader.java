@@ -85,7 +85,9 @@ final class SnapshotChunkReader {
     }
 
     private byte[] readBytes(long from, int length) throws IOException {
-        byte[] bytes = new byte[length];
+        // The buffer is reused, so it counts as unverified until it is cached again.
+        byte[] bytes = part.length == length ? part : new byte[length];
+        part = new byte[0];
         if (file.read(from, ByteBuffer.wrap(bytes)) < length) {
             throw new Corruption(name, from, "unexpected end of file");
         }

@@ -174,13 +174,17 @@ public final class SnapshotSection {
         }
 
         private void fill() throws IOException {
-            int count = snapshot.read(buffer, 0, Math.min(buffer.length, leftInChunk));
+            buffered = readChunk(buffer, 0, buffer.length);
+            taken = 0;
+        }
+
+        private int readChunk(byte[] bytes, int offset, int length) throws IOException {
+            int count = snapshot.read(bytes, offset, Math.min(length, leftInChunk));
             if (count < 0) {
                 throw new EOFException("the snapshot ends within a section");
             }
             leftInChunk -= count;
-            taken = 0;
-            buffered = count;
+            return count;
         }
 
         @Override
@@ -188,12 +192,17 @@ public final class SnapshotSection {
             Objects.checkFromIndexSize(offset, length, bytes.length);
             int done = 0;
             while (done < length && hasMore()) {
-                if (taken == buffered) {
-                    fill();
+                int count;
+                if (taken == buffered && length - done >= buffer.length) {
+                    count = readChunk(bytes, offset + done, length - done);
+                } else {
+                    if (taken == buffered) {
+                        fill();
+                    }
+                    count = Math.min(length - done, buffered - taken);
+                    System.arraycopy(buffer, taken, bytes, offset + done, count);
+                    taken += count;
                 }
-                int count = Math.min(length - done, buffered - taken);
-                System.arraycopy(buffer, taken, bytes, offset + done, count);
-                taken += count;
                 position += count;
                 done += count;
             }
