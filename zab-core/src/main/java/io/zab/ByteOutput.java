@@ -23,6 +23,11 @@ final class ByteOutput extends OutputStream implements DataOutput {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    private static final int SPARE_BYTES_MAX = 4 << 10;
+
+    /** Each thread's unused buffer. It has a type of the JDK, so a pooled thread keeps no class loader alive. */
+    private static final ThreadLocal<byte @Nullable []> SPARE = new ThreadLocal<>();
+
     private byte[] buffer;
     private int size;
 
@@ -30,14 +35,34 @@ final class ByteOutput extends OutputStream implements DataOutput {
     Additions.@Nullable Collected additions;
 
     ByteOutput(int capacity) {
-        buffer = new byte[capacity];
+        this(new byte[capacity]);
+    }
+
+    private ByteOutput(byte[] buffer) {
+        this.buffer = buffer;
+    }
+
+    /** Takes this thread's spare buffer. A record's accessor may encode too, and then gets a new one. */
+    static ByteOutput borrow() {
+        byte[] spare = SPARE.get();
+        SPARE.set(null);
+        return spare == null ? new ByteOutput(COMMAND_BYTES) : new ByteOutput(spare);
+    }
+
+    /** Returns the written bytes, and keeps a small buffer for the next {@link #borrow}. This output must not be used again. */
+    byte[] finishAndReturn() {
+        if (buffer.length > SPARE_BYTES_MAX) {
+            return finish();
+        }
+        SPARE.set(buffer);
+        return Arrays.copyOf(buffer, size);
     }
 
     /** Like {@link Codec#encode}, for a codec that does not need a {@link DataOutputStream}. */
     static <T> byte[] encode(Codec<T> codec, T value) throws IOException {
-        ByteOutput out = new ByteOutput(COMMAND_BYTES);
+        ByteOutput out = borrow();
         codec.write(value, out);
-        return out.finish();
+        return out.finishAndReturn();
     }
 
     /** Returns a view for an application's codec, which may cast its {@link DataOutput} to a stream. */

@@ -130,8 +130,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     }
 
     /** @param constructor the canonical constructor, which must be accessible */
-    static ComposedRecord of(Constructor<?> constructor, List<Component> components, int since)
-            throws IllegalAccessException {
+    static ComposedRecord of(Constructor<?> constructor, List<Component> components, int since) {
         // The added components come first, while the header's current record is still this one.
         List<Component> ordered = components.stream()
                 .sorted(Comparator.comparing(component -> !component.isAdded()))
@@ -158,14 +157,10 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     }
 
     /** @param slots for each parameter of the constructor, its index in {@code ordered} */
-    private static MethodHandle readerOf(Constructor<?> constructor, List<Component> ordered, int[] slots)
-            throws IllegalAccessException {
+    private static MethodHandle readerOf(Constructor<?> constructor, List<Component> ordered, int[] slots) {
         MethodType values = genericMethodType(slots.length);
         MethodHandle construct = MethodHandles.catchException(
-                MethodHandles.lookup()
-                        .unreflectConstructor(constructor)
-                        .asFixedArity()
-                        .asType(values),
+                handleOf(constructor).asFixedArity().asType(values),
                 Throwable.class,
                 handleOf(new Refusal(constructor.getDeclaringClass()), Throwable.class));
         // The filters run from left to right, and each receives the one input.
@@ -194,6 +189,14 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
                 throw undeclared(new IOException("cannot construct " + constructor.getName(), e));
             }
         };
+    }
+
+    private static MethodHandle handleOf(Constructor<?> accessible) {
+        try {
+            return MethodHandles.lookup().unreflectConstructor(accessible);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(accessible + " is not accessible", e);
+        }
     }
 
     private static <T> MethodHandle handleOf(Function<? super T, Object> function, Class<T> argument) {

@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.collect.PrefixedCodec;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
@@ -13,7 +14,8 @@ import java.io.IOException;
  * @param hasAdditions whether some record in the layout has gained a component
  * @param strict whether a component that the layout lacks is an error
  */
-record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, boolean strict) implements Codec<T> {
+record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, boolean strict)
+        implements Codec<T>, PrefixedCodec<T> {
     /** Returns the codec for a state machine's commands. A replica that ignored a component would diverge. */
     static <T> Codec<T> forCommands(Codec<T> codec) {
         if (codec instanceof CheckedCodec<T> checked) {
@@ -69,6 +71,23 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
         } catch (IOException plain) {
             return Additions.decode(layout, bytes, strict);
         }
+    }
+
+    @Override
+    public byte[] encodeAfter(byte prefix, T value) throws IOException {
+        ByteOutput out = ByteOutput.borrow();
+        out.write(prefix);
+        write(value, out);
+        return out.finishAndReturn();
+    }
+
+    @Override
+    public T decodeAfterPrefix(byte[] bytes) throws IOException {
+        ByteInput in = new ByteInput(bytes);
+        in.readByte();
+        T value = read(in);
+        in.requireEnd();
+        return value;
     }
 
     private T decodePlain(byte[] bytes) throws IOException {

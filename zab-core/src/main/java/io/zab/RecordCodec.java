@@ -6,6 +6,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -28,7 +29,7 @@ final class RecordCodec {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
             RecordCodec derivation = new RecordCodec();
-            Codec<Object> layout = derivation.derive(type, type.getName());
+            Codec<Object> layout = derivation.deriveStructure(type);
             return new EvolvingCodec<>(type, layout, derivation.hasAdditions, false);
         }
     };
@@ -66,7 +67,8 @@ final class RecordCodec {
                     + ". Use primitives, strings, byte arrays, enums, UUID, BigDecimal, BigInteger, java.time values,"
                     + " Optional, List, Set, Map, records or sealed interfaces");
         }
-        return (Codec<Object>) codec;
+        // The JIT compiler inlines a nested record only if its handles are constants.
+        return codec instanceof DeferredRecord nested ? nested.composed() : (Codec<Object>) codec;
     }
 
     private @Nullable Codec<?> deriveCollection(Type collection, Type[] arguments, String where) {
@@ -114,7 +116,8 @@ final class RecordCodec {
             Class<?>[] types = Arrays.stream(type.getRecordComponents())
                     .map(RecordComponent::getType)
                     .toArray(Class<?>[]::new);
-            return ComposedRecord.of(accessible(type.getDeclaredConstructor(types), type), components, since);
+            Constructor<?> constructor = accessible(type.getDeclaredConstructor(types), type);
+            return new DeferredRecord(() -> ComposedRecord.of(constructor, components, since));
         } catch (NoSuchMethodException e) {
             throw new IllegalArgumentException(type.getName() + " has no canonical constructor", e);
         } catch (IllegalAccessException e) {

@@ -16,7 +16,7 @@ public final class Wakeups {
 
     private static final ThreadLocal<@Nullable Wakeups> DEFERRING = new ThreadLocal<>();
 
-    private Set<Runnable> deferred = new LinkedHashSet<>();
+    private @Nullable Set<Runnable> deferred;
     private boolean deferring;
     private long sinceNanos;
 
@@ -31,6 +31,9 @@ public final class Wakeups {
         if (own == null) {
             wakeup.run();
         } else {
+            if (own.deferred == null) {
+                own.deferred = new LinkedHashSet<>(4);
+            }
             own.deferred.add(wakeup);
         }
     }
@@ -61,10 +64,10 @@ public final class Wakeups {
         if (deferring) {
             deferring = false;
             DEFERRING.set(null);
-            if (!deferred.isEmpty()) {
+            if (deferred != null) {
                 // Clearing a hash set takes as long as its largest size ever.
                 Set<Runnable> due = deferred;
-                deferred = new LinkedHashSet<>();
+                deferred = null;
                 due.forEach(Runnable::run);
             }
         }

@@ -121,8 +121,8 @@ public final class Applier {
     }
 
     private void completeIfOwn(LogRecord record, @Nullable Object result, Sink sink) {
-        PeerEntry own = own();
-        if (record.peer() == self.value() && own != null && own.boot().equals(boot)) {
+        PeerEntry own = record.peer() == self.value() ? own() : null;
+        if (own != null && own.boot().equals(boot)) {
             sink.completed(record.sequence(), record.zxid(), result);
         }
     }

@@ -237,12 +237,20 @@ final class Submissions {
         return block.build();
     }
 
-    /** A capacity hint that assumes all waiting requests are as long as the first. */
+    /** A capacity hint, which is exact unless requests are resent or the credit runs out. */
     private int expectedBytes(int bytesMax, int recordsMax) {
-        WriteRequest first = waiting.peekFirst();
-        long one = first == null ? 0 : RequestBlock.sizeOf(first.payload().remaining());
-        long fitting = one == 0 ? 0 : Math.max(1, Math.min(bytesMax, credit - sentBytes) / one);
-        return (int) (one * Math.min(fitting, Math.min(waiting.size(), recordsMax)));
+        long limit = Math.min(bytesMax, credit - sentBytes);
+        int bytes = 0;
+        int count = 0;
+        for (WriteRequest request : waiting) {
+            int size = RequestBlock.sizeOf(request.payload().remaining());
+            if (count == recordsMax || (count > 0 && (long) bytes + size > limit)) {
+                break;
+            }
+            bytes += size;
+            count++;
+        }
+        return bytes;
     }
 
     private RequestBlock registrationBlock() {

@@ -128,7 +128,12 @@ public final class ViewJobs {
 
     /** Any thread. */
     public List<Thread> threads() {
-        return running.stream().map(job -> job.thread).filter(Objects::nonNull).toList();
+        return running.isEmpty()
+                ? List.of()
+                : running.stream()
+                        .map(job -> job.thread)
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     boolean isClosed() {

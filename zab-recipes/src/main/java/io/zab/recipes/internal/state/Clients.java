@@ -191,11 +191,11 @@ public final class Clients extends RecipeState<ClientCommand> {
     }
 
     private void forgetResults(int client, long through) {
-        for (var row : results.rows().from(new Numbered(client, 0))) {
-            if (row.key().client() != client || row.key().number() > through) {
-                return;
-            }
+        Numbered start = new Numbered(client, ClientCommand.UNORDERED);
+        var row = results.rows().higher(start);
+        while (row != null && row.key().client() == client && row.key().number() <= through) {
             results.remove(row.key());
+            row = results.rows().higher(start);
         }
     }
 

@@ -17,6 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed interface of its commands
  */
 public abstract class RecipeState<C extends Command> {
+    /** A part whose names no other kind of recipe may use. */
+    public interface NameOwner {
+        /** Returns what this part uses the name for; null if it does not use it. */
+        @Nullable
+        Kind kindOf(String name);
+    }
+
+    /** A part that has work at the end of every record. Grants are computed there, once. */
+    public interface Finisher {
+        void finishRecord();
+    }
+
     protected final ReplicatedState state;
     private final int code;
     private final Class<C> commands;
@@ -62,11 +74,6 @@ public abstract class RecipeState<C extends Command> {
         return tables();
     }
 
-    /** Returns what this part uses the name for; null if it does not use it. */
-    protected @Nullable Kind kindOf(String name) {
-        return null;
-    }
-
     /** Ends one of this part's claims, because its process withdrew it or its session ended. */
     protected void endClaim(ClaimId claim, boolean sessionEnded) {}
 
@@ -99,9 +106,6 @@ public abstract class RecipeState<C extends Command> {
 
     /** One of this part's timers has fired. */
     protected void onTimer(long id) {}
-
-    /** Runs at the end of every record. Grants are computed here, once. */
-    protected void finishRecord() {}
 
     /** Returns what this part stores under its users' names; null if it stores nothing. */
     protected @Nullable Inventory inventory() {

@@ -45,6 +45,8 @@ public final class ReplicatedState {
     /** In the order of their codes. */
     private final List<RecipeState<?>> parts = new ArrayList<>();
 
+    private final List<RecipeState.NameOwner> nameOwners = new ArrayList<>();
+    private final List<RecipeState.Finisher> finishers = new ArrayList<>();
     private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
     private final List<Section> charged = new ArrayList<>();
     private final List<LongSupplier> overheads = new ArrayList<>();
@@ -94,11 +96,22 @@ public final class ReplicatedState {
         charged.addAll(part.chargedTables());
         part.chargedTables().forEach(this::account);
         parts.sort(Comparator.comparingInt(RecipeState::code));
+        selectParts(RecipeState.NameOwner.class, nameOwners);
+        selectParts(RecipeState.Finisher.class, finishers);
         RecipeState<?> extension = part.extension();
         if (extension != null) {
             add(extension);
         }
         return part;
+    }
+
+    private <T> void selectParts(Class<T> type, List<T> selected) {
+        selected.clear();
+        for (RecipeState<?> part : parts) {
+            if (type.isInstance(part)) {
+                selected.add(type.cast(part));
+            }
+        }
     }
 
     private void account(Section table) {
@@ -205,7 +218,9 @@ public final class ReplicatedState {
         if (result instanceof Refusal) {
             version = before;
         }
-        parts.forEach(RecipeState::finishRecord);
+        for (RecipeState.Finisher each : finishers) {
+            each.finishRecord();
+        }
         return result;
     }
 
@@ -242,7 +257,7 @@ public final class ReplicatedState {
         if (invalid != null) {
             return invalid;
         }
-        for (RecipeState<?> part : parts) {
+        for (RecipeState.NameOwner part : nameOwners) {
             Kind used = part.kindOf(name);
             if (used != null && used != kind) {
                 return Refusal.conflict(kind.named(name) + " has the name of " + used.named(name)
@@ -254,7 +269,7 @@ public final class ReplicatedState {
 
     /** Returns whether a recipe of any {@link Kind} uses the name. */
     public boolean isInUse(String name) {
-        return parts.stream().anyMatch(part -> part.kindOf(name) != null);
+        return nameOwners.stream().anyMatch(part -> part.kindOf(name) != null);
     }
 
     public Budget budget() {

@@ -1,10 +1,7 @@
 package io.zab.recipes.internal.format.command;
 
 import io.zab.Codec;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.DataOutputStream;
+import io.zab.collect.PrefixedCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -21,14 +18,14 @@ public final class Records {
     /** The lowest code of each mount version, from version 1 on. */
     private static final int[] FIRST_CODES = {0, 16, 32, 64, 96, 112};
 
-    private record Part<C extends Command>(int code, Class<C> type, Codec<C> codec) {
+    private record Part<C extends Command>(int code, Class<C> type, PrefixedCodec<C> codec) {
+        @SuppressWarnings("unchecked")
         Part(int code, Class<C> type) {
-            this(code, type, Codec.records(type));
+            this(code, type, (PrefixedCodec<C>) Codec.records(type));
         }
 
-        void write(Command command, DataOutput out) throws IOException {
-            out.write(code);
-            codec.write(type.cast(command), out);
+        byte[] encode(Command command) throws IOException {
+            return codec.encodeAfter((byte) code, type.cast(command));
         }
     }
 
@@ -91,13 +88,11 @@ public final class Records {
     }
 
     public static byte[] encode(Command command) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(96);
         try {
-            BY_TYPE.get(command.getClass()).write(command, new DataOutputStream(bytes));
+            return BY_TYPE.get(command.getClass()).encode(command);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
     }
 
     /** Returns a record's command; null if it is malformed. */
@@ -107,10 +102,8 @@ public final class Records {
         if (part == null) {
             return put;
         }
-        RecordInput in = new RecordInput(record, 1);
         try {
-            Command command = part.codec().read(new DataInputStream(in));
-            return in.available() == 0 ? command : null;
+            return part.codec().decodeAfterPrefix(record);
         } catch (IOException e) {
             return null;
         }

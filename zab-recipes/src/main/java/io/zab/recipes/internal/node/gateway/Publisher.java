@@ -12,6 +12,8 @@ import io.zab.recipes.internal.process.Views;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.config.ConfigViews;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -141,12 +143,49 @@ public final class Publisher {
             return;
         }
         List<String> keys = ConfigViews.changedKeys(node.parts().config());
+        if (!keys.isEmpty()
+                || changesOwnClaims()
+                || !views.ownerChanges().isEmpty()
+                || !state.changedClients().isEmpty()) {
+            sendChanges(keys);
+        }
+        published = state.zxid();
+        for (String key : keys) {
+            answerAgain(key, Query.Versions.class);
+        }
+        for (String name : node.parts().locks().changedNames()) {
+            answerAgain(name, Query.LeaderOf.class);
+        }
+        String opened = node.parts().latches().justOpened();
+        if (opened != null) {
+            answerAgain(opened, Query.Remaining.class);
+        }
+    }
+
+    private boolean changesOwnClaims() {
+        for (ClaimId claim : views.changedClaims()) {
+            if (bySession.containsKey(claim.session())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void sendChanges(List<String> keys) {
         Map<Connection, Changes> changed = new LinkedHashMap<>();
         Function<Connection, Changes> changes = connection ->
                 changed.computeIfAbsent(connection, any -> new Changes(new ArrayList<>(), new ArrayList<>()));
         // The claims come first, while the sessions that the record has ended are still indexed.
         collectClaims(changes);
         collectSessions(changes);
+        if (!keys.isEmpty()) {
+            collectWatches(keys, changes);
+        }
+        changed.forEach((connection, its) -> connection.sendViews(
+                its.views(), part -> new Frame.Update(published, state.zxid(), part, its.prefixes())));
+    }
+
+    private void collectWatches(List<String> keys, Function<Connection, Changes> changes) {
         Set<String> prefixes = new LinkedHashSet<>();
         keys.forEach(key -> byPrefix.collectPrefixesOf(key, prefixes));
         for (String prefix : prefixes) {
@@ -156,26 +195,23 @@ public final class Publisher {
                 }
             }
         }
-        changed.forEach((connection, its) -> connection.sendViews(
-                its.views(), part -> new Frame.Update(published, state.zxid(), part, its.prefixes())));
-        published = state.zxid();
+    }
 
-        keys.forEach(key -> answerAgain(key, Query.Versions.class));
-        node.parts().locks().changedNames().forEach(name -> answerAgain(name, Query.LeaderOf.class));
-        String opened = node.parts().latches().justOpened();
-        if (opened != null) {
-            answerAgain(opened, Query.Remaining.class);
-        }
+    /** Most records change one thing or none, which needs no set. */
+    private static <T> Collection<T> distinct(Collection<T> changes) {
+        return changes.isEmpty()
+                ? Collections.emptyList()
+                : changes.size() == 1 ? changes : new LinkedHashSet<>(changes);
     }
 
     private void collectClaims(Function<Connection, Changes> changes) {
-        for (ClaimId claim : new LinkedHashSet<>(views.changedClaims())) {
+        for (ClaimId claim : distinct(views.changedClaims())) {
             Connection owner = bySession.get(claim.session());
             if (owner != null) {
                 changes.apply(owner).views().add(viewOf(claim));
             }
         }
-        for (OwnerChange change : new LinkedHashSet<>(views.ownerChanges())) {
+        for (OwnerChange change : distinct(views.ownerChanges())) {
             Connection owner = bySession.get(change.owner().session());
             if (owner != null) {
                 View item = views.item(change.owner(), change.item());
@@ -187,7 +223,7 @@ public final class Publisher {
     }
 
     private void collectSessions(Function<Connection, Changes> changes) {
-        for (int client : new LinkedHashSet<>(state.changedClients())) {
+        for (int client : distinct(state.changedClients())) {
             Served served = byClient.get(client);
             if (served != null) {
                 served.connection().closeIfReplaced();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated barriers. An arrival keeps its generation until its process has seen it and withdraws the claim, so the
  * result survives snapshot catch-up.
  */
-public final class BarrierState extends RecipeState<BarrierCommand> {
+public final class BarrierState extends RecipeState<BarrierCommand> implements RecipeState.NameOwner {
 
     /** @param generation the zxid of the record that tripped the barrier; 0 while it waits */
     private record Arrival(String name, int parties, long generation) {}
@@ -121,7 +121,7 @@ public final class BarrierState extends RecipeState<BarrierCommand> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         return waiting.containsKey(name) ? Kind.BARRIER : null;
     }
 

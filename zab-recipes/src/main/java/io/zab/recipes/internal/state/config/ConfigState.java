@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The change log and the history of deleted keys have their own memory budget, so a deletion frees memory at once.
  */
-public final class ConfigState extends RecipeState<ConfigCommand> {
+public final class ConfigState extends RecipeState<ConfigCommand> implements RecipeState.Finisher {
     /** A larger ephemeral value is data, which must not take the reserve from locks. */
     private static final int RESERVED_VALUE_BYTES = 16 << 10;
 
@@ -226,7 +226,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     @Override
-    protected void finishRecord() {
+    public void finishRecord() {
         lastRevision = null;
         if (writes.isEmpty()) {
             return;

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated counters. A counter at 0 has no row. */
-public final class CounterState extends RecipeState<CounterCommand> {
+public final class CounterState extends RecipeState<CounterCommand> implements RecipeState.NameOwner {
 
     private final Table<String, Long> counters =
             new Table<>(Codec.strings(), Codec.longs(), (name, value) -> Charges.ofRow(name), (name, row) -> name);
@@ -65,7 +65,7 @@ public final class CounterState extends RecipeState<CounterCommand> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         return counters.get(name) == null ? null : Kind.COUNTER;
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated latches. A latch exists from its first participant on, and forgets its participants when it opens. */
-public final class LatchState extends RecipeState<LatchCommand> {
+public final class LatchState extends RecipeState<LatchCommand> implements RecipeState.NameOwner {
 
     private record Progress(int count, int arrived) {}
 
@@ -126,7 +126,7 @@ public final class LatchState extends RecipeState<LatchCommand> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         return latches.get(name) == null ? null : Kind.LATCH;
     }
 

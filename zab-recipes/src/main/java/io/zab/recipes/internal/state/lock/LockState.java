@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of locks, read-write locks, semaphores and elections. Each is a capacity and a queue of weighted
  * requests, and exists only while it has a request.
  */
-public final class LockState extends RecipeState<Acquire> {
+public final class LockState extends RecipeState<Acquire> implements RecipeState.NameOwner, RecipeState.Finisher {
 
     /**
      * @param order the zxid of the request
@@ -203,7 +203,7 @@ public final class LockState extends RecipeState<Acquire> {
     }
 
     @Override
-    protected void finishRecord() {
+    public void finishRecord() {
         lastNewHolders = Set.of();
         if (!changed.isEmpty()) {
             changed.forEach(this::grant);
@@ -293,7 +293,7 @@ public final class LockState extends RecipeState<Acquire> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         Resource resource = resources.get(name);
         return resource == null ? null : resource.kind;
     }

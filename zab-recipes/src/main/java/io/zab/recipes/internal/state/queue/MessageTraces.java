@@ -23,7 +23,7 @@ import java.util.function.LongUnaryOperator;
  * <p>From version 6 on, contexts change the result of no record. They use only memory that is free, and are evicted when
  * other data takes it. The newest go first, because a queue delivers the oldest messages next.
  */
-public final class MessageTraces extends RecipeState<TracedOffer> {
+public final class MessageTraces extends RecipeState<TracedOffer> implements RecipeState.Finisher {
     /** Keeps the apply thread from spending long on a record that lowers a limit. Later records evict the rest. */
     private static final int EVICTIONS_PER_RECORD = 16_384;
 
@@ -80,7 +80,7 @@ public final class MessageTraces extends RecipeState<TracedOffer> {
     }
 
     @Override
-    protected void finishRecord() {
+    public void finishRecord() {
         if (traces.size() == 0 || !state.has(Feature.EVICTABLE_TRACES)) {
             return;
         }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a
  * timer while it is leased, or delayed for a duration.
  */
-public final class QueueState extends RecipeState<QueueCommand> {
+public final class QueueState extends RecipeState<QueueCommand> implements RecipeState.NameOwner, RecipeState.Finisher {
     /**
      * @param order the zxid of the take
      * @param message the id of the message that it holds; 0 while it waits
@@ -79,7 +79,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
             (claim, row) -> row.queue());
     private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
     private final Map<String, QueueIndex> indexes = new HashMap<>();
-    /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
+    /** Replaced after it has held several queues, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
 
     public QueueState(ReplicatedState state, Listener listener) {
@@ -144,7 +144,8 @@ public final class QueueState extends RecipeState<QueueCommand> {
     }
 
     QueueIndex indexOf(String queue) {
-        return indexes.getOrDefault(queue, new QueueIndex());
+        QueueIndex index = indexes.get(queue);
+        return index == null ? new QueueIndex() : index;
     }
 
     public QueueStats stats(String queue) {
@@ -162,10 +163,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     Map<Long, Message> deadLetters(String queue, long afterId, int max) {
         Map<Long, Message> page = new LinkedHashMap<>();
-        Iterator<Long> ids = indexes.getOrDefault(queue, new QueueIndex())
-                .dead
-                .tailSet(afterId, false)
-                .iterator();
+        Iterator<Long> ids = indexOf(queue).dead.tailSet(afterId, false).iterator();
         while (page.size() < max && ids.hasNext()) {
             long id = ids.next();
             page.put(id, messages.require(id));
@@ -468,8 +466,11 @@ public final class QueueState extends RecipeState<QueueCommand> {
     }
 
     @Override
-    protected void finishRecord() {
-        if (!changed.isEmpty()) {
+    public void finishRecord() {
+        if (changed.size() == 1) {
+            deliver(changed.iterator().next());
+            changed.clear();
+        } else if (!changed.isEmpty()) {
             List.copyOf(changed).forEach(this::deliver);
             changed = new LinkedHashSet<>();
         }
@@ -515,7 +516,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         return indexes.containsKey(name) ? Kind.QUEUE : null;
     }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated work groups. A group exists only while it has an item or a worker. An owned item passes to another
  * worker only when its owner releases it, or when the owner's session ends.
  */
-public final class WorkState extends RecipeState<WorkCommand> {
+public final class WorkState extends RecipeState<WorkCommand> implements RecipeState.NameOwner, RecipeState.Finisher {
     public static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A worker. Its key is the same in each session of its process. */
@@ -437,7 +437,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     }
 
     @Override
-    protected void finishRecord() {
+    public void finishRecord() {
         for (String group : changedGroups()) {
             if (index(group).items.isEmpty() && index(group).workers.isEmpty()) {
                 indexes.remove(group);
@@ -458,7 +458,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
     }
 
     @Override
-    protected @Nullable Kind kindOf(String name) {
+    public @Nullable Kind kindOf(String name) {
         return indexes.containsKey(name) ? Kind.WORK_GROUP : null;
     }
 
