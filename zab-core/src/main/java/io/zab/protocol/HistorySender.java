@@ -46,7 +46,6 @@ final class HistorySender {
     private static final int WITHHOLD_TIMEOUTS = 30;
 
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
-    private static final long SNAPSHOT_WINDOW_BYTES = 1 << 20;
 
     private record Sent(Zxid end, int bytes, int weight, long atNanos) {}
 
@@ -377,8 +376,7 @@ final class HistorySender {
         int chunk = context.settings.limits().snapshotChunkBytes();
         while (snapshot != null
                 && snapshotReadOffset < snapshotLength
-                && snapshotReadOffset - snapshotAckedOffset
-                        < Math.min(SNAPSHOT_WINDOW_CHUNKS * chunk, SNAPSHOT_WINDOW_BYTES)) {
+                && snapshotReadOffset - snapshotAckedOffset < SNAPSHOT_WINDOW_CHUNKS * chunk) {
             context.logReads.submit(
                     new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotReadOffset, chunk), this::readSnapshot);
             snapshotReadOffset += chunk;

@@ -225,7 +225,7 @@ public record PeerSettings(
                     16 << 20,
                     32 << 20,
                     8 << 20,
-                    256 << 10,
+                    64 << 10,
                     4096,
                     Zxid.MAX_COUNTER - COUNTERS_LEFT);
         }
