@@ -17,7 +17,7 @@ final class GeneratedKeys {
             return;
         }
         owed = null;
-        if (!statement.equals(target) || !(method.equals("close") || generates(method))) {
+        if (!statement.equals(target) || !method.equals("close")) {
             statement.conn.getConnectionConfig().setGetGeneratedKeys(true);
             try {
                 statement.updateGeneratedKeys();

@@ -26,6 +26,9 @@ final class LogFunctions implements AutoCloseable {
     /** The driver adds these. They ignore SQLite's limit on a value's size, and report it as a node's lack of memory. */
     private static final List<String> UNBOUNDED = List.of("padl", "padr", "padc", "replicate");
 
+    /** Turns the driver's SQLITE_UTF16 into SQLITE_ANY. SQLite would otherwise prefer the driver's own function for UTF-8. */
+    private static final int ALL_ENCODINGS = 1;
+
     private static final int RANDOM_BYTES_MAX = 16 << 20;
 
     private interface Body {
@@ -71,7 +74,7 @@ final class LogFunctions implements AutoCloseable {
                         calculate("CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
         define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
         for (String name : UNBOUNDED) {
-            define(name, 2, Function.FLAG_DETERMINISTIC, args -> {
+            define(name, 2, Function.FLAG_DETERMINISTIC | ALL_ENCODINGS, args -> {
                 throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
             });
         }

@@ -66,6 +66,7 @@ public final class MutatedClasses implements AutoCloseable {
                 File.pathSeparator,
                 classPath,
                 root.resolve("zab-recipes/src/main/java").toString(),
+                root.resolve("zab-sqlite/src/main/java").toString(),
                 root.resolve("zab-zookeeper/src/main/java").toString());
         List<String> options = List.of(
                 "-proc:none", "-nowarn", "-implicit:none", "--release=17", "-cp", visible, "-d", work.toString());
