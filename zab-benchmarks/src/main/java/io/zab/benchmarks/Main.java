@@ -16,6 +16,7 @@ import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.zookeeper.ZookeeperCommand;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -91,7 +92,8 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
+        Duration measured = Options.duration(commandLine, "--seconds", seconds);
+        Timing timing = new Timing(measured, measured); // Each measurement has a new cluster.
         Options.positive(commandLine, "--repetitions", repetitions);
         delay.apply(commandLine);
         DataDirectory data = new DataDirectory(commandLine, directory);

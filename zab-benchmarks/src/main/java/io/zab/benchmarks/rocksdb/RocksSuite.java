@@ -191,8 +191,8 @@ final class RocksSuite {
     private void compare(TableCluster cluster, TableCluster plain, int rows, int inFlight, boolean atLeader)
             throws Exception {
         String label = inFlight + " in flight at " + (atLeader ? "the leader" : "a follower");
-        warmUp.run(label + ", on disk", any -> rate(cluster, rows, inFlight, atLeader));
-        warmUp.run(label + ", plain", any -> rate(plain, rows, inFlight, atLeader));
+        // Each turn loads both clusters, so that their states keep the same size.
+        warmUp.run(label, any -> (rate(cluster, rows, inFlight, atLeader) + rate(plain, rows, inFlight, atLeader)) / 2);
         List<Turn> warm = new ArrayList<>();
         for (int turn = 0; turn < turns; turn++) {
             // The order alternates, so that a drift of the machine's speed favours neither cluster.

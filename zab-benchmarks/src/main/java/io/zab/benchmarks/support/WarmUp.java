@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The warm-up of every system. A load runs in turns until its rate is within a tenth of the previous turn's, and the JIT compilers use
+ * The warm-up of every system. A load runs in turns until its rate is within a tenth of both previous turns', and the JIT compilers use
  * less than a tenth of a core. The rate alone would mislead, because it stays flat while the compilers take the same share of the cores.
  */
 public final class WarmUp {
@@ -45,6 +45,7 @@ public final class WarmUp {
     public boolean run(String subject, Turn turn) throws Exception {
         long began = clock.getAsLong();
         double previous = 0;
+        double earlier = 0;
         boolean steady;
         do {
             long compiled = compilerNanos.getAsLong();
@@ -54,7 +55,9 @@ public final class WarmUp {
             runner.log(
                     subject,
                     "warm-up at " + Figures.number(rate) + ", compilers at " + Math.round(100 * cores) + "% of a core");
-            steady = Math.abs(rate - previous) < RATE_CHANGE_MAX * previous && cores < COMPILER_CORES_MAX;
+            steady = Math.max(Math.abs(rate - previous), Math.abs(rate - earlier)) < RATE_CHANGE_MAX * rate
+                    && cores < COMPILER_CORES_MAX;
+            earlier = previous;
             previous = rate;
         } while (!steady && clock.getAsLong() - began < limit.toNanos());
         if (!steady) {

@@ -30,6 +30,9 @@ public final class Drain {
     public static Sample measure(Broker broker, boolean prefetch, int length, int bytes, Timing timing)
             throws Exception {
         Drain drain = new Drain(broker, prefetch, length, bytes);
+        if (!timing.warmUp().isZero()) {
+            drain.repeat(timing.warmUp());
+        }
         return new Sample(drain.repeat(timing.measured()), Double.NaN, Double.NaN);
     }
 

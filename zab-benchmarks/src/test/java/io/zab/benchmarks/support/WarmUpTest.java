@@ -19,14 +19,14 @@ class WarmUpTest {
     @Test
     void endsWhenTheRateStopsRising() throws Exception {
         assertThat(run(0, 100, 150, 200, 205, 205)).isTrue();
-        assertThat(turns).isEqualTo(4);
+        assertThat(turns).isEqualTo(5);
         assertThat(warmUp.notes()).isEmpty();
     }
 
     @Test
     void continuesAtAFlatRateWhileTheCompilersAreBusy() throws Exception {
         assertThat(run(3, 100, 100, 100, 200, 200, 200)).isTrue();
-        assertThat(turns).isEqualTo(5);
+        assertThat(turns).isEqualTo(6);
     }
 
     @Test
