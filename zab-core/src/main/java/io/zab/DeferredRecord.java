@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Composes a record's method handles at its first use. That is slow, and a process never uses most of its commands. */
+/** Composes a record's method handles at its first use. Composing is slow, and most commands are never used. */
 final class DeferredRecord implements Codec<Object> {
     private final Supplier<ComposedRecord> composer;
 
-    /** Threads may race to set it, because it is immutable. */
+    /** Threads may race to set it, because a composed record is immutable. */
     private @Nullable ComposedRecord composed;
 
     DeferredRecord(Supplier<ComposedRecord> composer) {

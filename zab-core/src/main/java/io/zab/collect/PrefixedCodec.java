@@ -2,7 +2,7 @@ package io.zab.collect;
 
 import java.io.IOException;
 
-/** Lets zab's modules put one byte before a value without a stream or a copy. Every codec of {@code Codec.records} implements it. */
+/** Lets zab's modules put one byte before a value without a stream. Every codec of {@code Codec.records} implements it. */
 public interface PrefixedCodec<T> {
     byte[] encodeAfter(byte prefix, T value) throws IOException;
 
