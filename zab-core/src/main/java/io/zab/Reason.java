@@ -37,7 +37,10 @@ public enum Reason {
     QUORUM_LOST,
     /** A quorum did not accept the new epoch in time. */
     DISCOVERY_TIMEOUT,
-    /** Synchronisation stopped making progress before a quorum had acknowledged the epoch record. */
+    /**
+     * Synchronisation stopped making progress before a quorum had acknowledged the epoch record, or it needs a full copy
+     * that another voter should send.
+     */
     SYNC_TIMEOUT,
     /** Voters left before the leader was established, and those still connected do not form a quorum. */
     VOTERS_LEFT,

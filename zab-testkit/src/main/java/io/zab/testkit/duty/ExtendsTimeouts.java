@@ -3,6 +3,7 @@ package io.zab.testkit.duty;
 import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.Zxid;
 import io.zab.message.Message;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +52,24 @@ final class ExtendsTimeouts extends PeerInvariant {
     void onRoleEnd(Reason reason, @Nullable PeerId leader) {
         switch (reason) {
             case DISCOVERY_TIMEOUT, HANDSHAKE_TIMEOUT -> timedOut(progressAt, state.timings.discoveryTimeout());
-            case SYNC_TIMEOUT -> timedOut(Math.max(state.period.since, acknowledgedAt), state.timings.syncTimeout());
+            case SYNC_TIMEOUT -> {
+                if (!mayGiveWay()) {
+                    timedOut(Math.max(state.period.since, acknowledgedAt), state.timings.syncTimeout());
+                }
+            }
             default -> {}
         }
         promises = 0;
         progressAt = state.now;
+    }
+
+    /** A leader that cannot export need not wait once another voter has its whole log (rule D9). */
+    private boolean mayGiveWay() {
+        Zxid last = state.log.last().zxid();
+        return state.isExportBlocked
+                && state.sessions().stream()
+                        .filter(session -> state.voters().contains(session.peer))
+                        .anyMatch(session -> session.acknowledged.equals(last));
     }
 
     private void timedOut(long since, Duration limit) {

@@ -31,6 +31,8 @@ final class ProcessState {
     RolePeriod period = new RolePeriod(Role.STOPPED, null, 0);
     long now;
     long clock;
+    /** Whether the driver reports that it cannot write a full copy. */
+    boolean isExportBlocked;
     /** The number of pending disk reads. */
     int reads;
     /** The time since which reads have been pending without any disk operation completing. */

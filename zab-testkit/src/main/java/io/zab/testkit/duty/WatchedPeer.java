@@ -163,6 +163,12 @@ public final class WatchedPeer {
         peer.leave();
     }
 
+    /** Calls {@link Peer#exportBlocked}. */
+    public void exportBlocked(@Nullable String problem) {
+        state.isExportBlocked = problem != null;
+        peer.exportBlocked(problem);
+    }
+
     /** Calls {@link Peer#stored}. */
     public void stored(long number) {
         state.readsWaitSince = state.now;

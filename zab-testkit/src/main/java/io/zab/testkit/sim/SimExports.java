@@ -37,7 +37,7 @@ final class SimExports {
     }
 
     private void report(@Nullable String problem) {
-        process.input(watched -> watched.peer().exportBlocked(problem));
+        process.input(watched -> watched.exportBlocked(problem));
     }
 
     void start(SnapshotHeader header, SimMounts.View view, Runnable then) {

@@ -50,6 +50,11 @@ class OnDiskRunsTest {
     }
 
     @Test
+    void prospectiveLeaderThatCannotExportMayGiveWayBeforeItsTimeout() {
+        assertThat(failures(103, 103)).isEmpty();
+    }
+
+    @Test
     @Tag("long")
     void manyRunsReachEveryCaseAndKeepAllInvariants() {
         assertThat(failures(1, TestSize.of(300, 3000))).isEmpty();
