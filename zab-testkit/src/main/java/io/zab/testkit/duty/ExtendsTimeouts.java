@@ -3,7 +3,6 @@ package io.zab.testkit.duty;
 import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.Reason;
-import io.zab.Zxid;
 import io.zab.message.Message;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class ExtendsTimeouts extends PeerInvariant {
     /** The maximum timeout multiplier. */
     private static final int MULTIPLIER_MAX = 4;
+    /** The priority of a peer that cannot write a full copy. */
+    private static final int CANNOT_EXPORT = Integer.MIN_VALUE + 2;
 
     private int timeoutMultiplier = 1;
     private int promises;
@@ -63,13 +64,19 @@ final class ExtendsTimeouts extends PeerInvariant {
         progressAt = state.now;
     }
 
-    /** A leader that cannot export need not wait once another voter has its whole log (rule D9). */
+    /**
+     * A leader that cannot export need not wait once a voter with a higher priority has its whole log (rule D9).
+     * Whether a receiver waits for the copy is not checked.
+     */
     private boolean mayGiveWay() {
-        Zxid last = state.log.last().zxid();
-        return state.isExportBlocked
-                && state.sessions().stream()
-                        .filter(session -> state.voters().contains(session.peer))
-                        .anyMatch(session -> session.acknowledged.equals(last));
+        return state.isExportBlocked && state.links.stream().anyMatch(this::couldExport);
+    }
+
+    private boolean couldExport(Link link) {
+        return link.session != null
+                && state.voters().contains(link.peer)
+                && link.session.acknowledged.equals(state.log.last().zxid())
+                && (link.latest == null || link.latest.own().priority() > CANNOT_EXPORT);
     }
 
     private void timedOut(long since, Duration limit) {
