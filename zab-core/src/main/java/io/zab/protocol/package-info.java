@@ -94,6 +94,7 @@
  *   <li>{@code BootstrapGuard}, {@code SoleVoterGuard}, {@code OrphanCheck}: keep a peer out of the wrong cluster,
  *       given its {@code IdentitySettings} and each {@code ForeignNode}.
  *   <li>{@code IdleDetector}: whether the driver may sleep until the next heartbeat.
+ *   <li>{@code LeaseBarriers}: how much of the log a lease renewal must wait for.
  * </ul>
  *
  * <h2>Source</h2>
