@@ -45,6 +45,7 @@ final class HistorySender {
     /** In follower timeouts. A voter that seems healthy may never manage to take over. */
     private static final int WITHHOLD_TIMEOUTS = 30;
 
+    /** So many chunks may always be in flight. Further ones use the window of the records. */
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
 
     private record Sent(Zxid end, int bytes, int weight, long atNanos) {}
@@ -112,7 +113,17 @@ final class HistorySender {
 
     /** Whether an earlier, larger window has left more in flight than a window of this size allows. */
     boolean exceeds(long bytes) {
-        return usedWindowBytes > bytes && (reading || inFlightBytes > bytes);
+        return usedWindowBytes > bytes && (reading || usedBytes() > bytes);
+    }
+
+    private long usedBytes() {
+        long chunkBytes = snapshotReadOffset - snapshotAckedOffset;
+        return inFlightBytes
+                + (chunkBytes
+                                > SNAPSHOT_WINDOW_CHUNKS
+                                        * context.settings.limits().snapshotChunkBytes()
+                        ? chunkBytes
+                        : 0);
     }
 
     private long windowBytes() {
@@ -251,7 +262,7 @@ final class HistorySender {
             return;
         }
         History history = context.history;
-        while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last()) && inFlightBytes < windowBytes()) {
+        while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last()) && usedBytes() < windowBytes()) {
             usedWindowBytes = windowBytes();
             Batch next = history.cachedAfter(cursor);
             if (next == null) {
@@ -292,7 +303,7 @@ final class HistorySender {
     private void readFromLog() {
         reading = true;
         context.effects.mark(Mark.READ_FROM_DISK);
-        int bytes = context.settings.limits().readBytes(windowBytes(), inFlightBytes);
+        int bytes = context.settings.limits().readBytes(windowBytes(), usedBytes());
         context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), this::read);
     }
 
@@ -374,9 +385,11 @@ final class HistorySender {
      */
     private void pumpSnapshot() {
         int chunk = context.settings.limits().snapshotChunkBytes();
+        long window = Math.max(SNAPSHOT_WINDOW_CHUNKS, windowBytes() / chunk) * chunk;
         while (snapshot != null
                 && snapshotReadOffset < snapshotLength
-                && snapshotReadOffset - snapshotAckedOffset < SNAPSHOT_WINDOW_CHUNKS * chunk) {
+                && snapshotReadOffset - snapshotAckedOffset < window) {
+            usedWindowBytes = windowBytes();
             context.logReads.submit(
                     new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotReadOffset, chunk), this::readSnapshot);
             snapshotReadOffset += chunk;

@@ -26,19 +26,22 @@ import org.junit.jupiter.api.Test;
 /** Synchronises followers to a leader whose log runs from 1:4 to 1:9. The tests answer its disk reads. */
 class HistorySenderTest {
     private static final SnapshotHeader HEADER = HistoryTest.header("1:6", 3);
-    private static final PeerSettings.Limits LIMITS =
-            new PeerSettings.Limits(1000, 1 << 20, 300, 1 << 20, 1 << 20, 1 << 20, 4000, 100, 10, 1_000_000);
 
-    private final OnePeer peer = new OnePeer(
-            3,
-            3,
-            new Recovered(
-                    OnePeer.storage(3),
-                    promise(1, 3),
-                    HEADER,
-                    new HistoryRange(Zxid.of(1, 4), EpochEnds.of(Zxid.of(1, 9), 0)),
-                    HEADER.configurations()),
-            LIMITS);
+    private OnePeer peer = leader(300);
+
+    private static OnePeer leader(long windowBytes) {
+        return new OnePeer(
+                3,
+                3,
+                new Recovered(
+                        OnePeer.storage(3),
+                        promise(1, 3),
+                        HEADER,
+                        new HistoryRange(Zxid.of(1, 4), EpochEnds.of(Zxid.of(1, 9), 0)),
+                        HEADER.configurations()),
+                new PeerSettings.Limits(
+                        1000, 1 << 20, windowBytes, 1 << 20, 1 << 20, 1 << 20, 4000, 100, 10, 1_000_000));
+    }
 
     private void established() {
         peer.established(range("1:9"), 1).durable();
@@ -106,6 +109,25 @@ class HistorySenderTest {
                 .matches(Message.SnapshotChunk::last);
         assertThat(peer.reads.values())
                 .containsExactly(new ReadOp.CloseSnapshot(Zxid.of(1, 6)), new ReadOp.ReadLog(Zxid.of(1, 6), 300));
+    }
+
+    @Test
+    void snapshotSharesALargeWindowWithTheRecordsThatFollowIt() {
+        peer = leader(4000);
+        established();
+        follower(range("1:2"));
+        peer.answer(new ReadResult.SnapshotOpened(HEADER, 4100));
+        assertThat(peer.reads).hasSize(40);
+
+        for (int i = 0; i < 40; i++) {
+            peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("x".repeat(100))));
+        }
+        peer.receive(2, new Message.ChunkReceived(2, 2, Zxid.of(1, 6), 100)).round(1);
+        peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("x".repeat(100))));
+        assertThat(peer.reads.values()).containsExactly(new ReadOp.CloseSnapshot(Zxid.of(1, 6)));
+
+        peer.receive(2, new Message.ChunkReceived(2, 2, Zxid.of(1, 6), 2100)).round(1);
+        assertThat(peer.reads.values()).contains(new ReadOp.ReadLog(Zxid.of(1, 6), 2000));
     }
 
     /** Publishes these local snapshots and returns the position after which the log is kept. */
