@@ -23,10 +23,10 @@ import java.io.IOException;
  * that is longer), the node logs the thread's stack and reports not ready. A leader then transfers leadership to a
  * healthy node.
  *
- * <p><b>Exceptions.</b> If a method throws, the node stops and calls {@link NodeListener#onFatalError}, because its
+ * <p><b>Exceptions.</b> If {@code apply} or {@code restore} throws, the node stops and calls {@link NodeListener#onFatalError}, because its
  * state could now differ from the others. Its data is left unchanged. A transaction that causes an exception causes it
  * on every node and again after every restart, so report an invalid request in the result instead of throwing.
- * The {@code snapshot} of a database, a backup or a comparison fails only that copy.
+ * If {@code snapshot} throws, only that snapshot fails, and the log grows until a later one succeeds.
  */
 public interface StateMachine extends ComparableState {
     /**

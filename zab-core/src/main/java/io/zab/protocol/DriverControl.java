@@ -14,6 +14,9 @@ public interface DriverControl {
     /** Passes each later transaction and its mount id to {@code observer}, on the thread that has applied it. */
     void observeTransactions(ObjIntConsumer<Transaction> observer);
 
+    /** Makes the node stop if it cannot capture a state on the heap, so that a test notices the mistake. */
+    void stopIfSnapshotThrows();
+
     /** Stops the node after its current round of inputs, without finishing requests or transferring leadership. */
     void halt();
 

@@ -362,6 +362,11 @@ final class Node implements ZabNode, DriverControl {
     }
 
     @Override
+    public void stopIfSnapshotThrows() {
+        threads.applyThread().stopIfSnapshotThrows();
+    }
+
+    @Override
     public void halt() {
         scope.stop().close();
     }

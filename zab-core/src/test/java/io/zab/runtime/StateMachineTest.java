@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a node handles a slow, large or faulty state machine. */
 @Timeout(60)
@@ -348,23 +350,32 @@ class StateMachineTest {
         }
     }
 
-    @Test
-    void exceptionInSnapshotMethodStopsNode() {
+    @ParameterizedTest
+    @ValueSource(strings = {"exception", "error", "null"})
+    void failedSnapshotMethodFailsOnlyThatSnapshot(String failure) throws Exception {
+        AtomicInteger tried = new AtomicInteger();
         Journal journal = new Journal() {
             @Override
             public Snapshot snapshot() {
-                throw new IllegalStateException("thrown by a test");
+                tried.incrementAndGet();
+                return switch (failure) {
+                    case "exception" -> throw new IllegalStateException("thrown by a test");
+                    case "error" -> throw new NoClassDefFoundError("thrown by a test");
+                    default -> null;
+                };
             }
         };
         try (RuntimeCluster cluster = new RuntimeCluster("untaken", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> builder.snapshotEvery(1, 1 << 30));
-            CompletableFuture<Applied> future = node.propose(bytes("x"));
+            for (int i = 0; i < 20; i++) {
+                node.propose(bytes("x")).get(20, TimeUnit.SECONDS);
+            }
+            assertThat(tried).hasPositiveValue();
+            assertThat(node.status().failure()).isNull();
 
-            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
-            assertThat(future).as("applied, or outcome unknown").isDone();
-            assertThat(cluster.recorder(1).roles)
-                    .last()
-                    .satisfies(last -> assertThat(last.reason()).isEqualTo(Reason.STATE_MACHINE_FAILED));
+            cluster.close(1);
+            cluster.start(1);
+            cluster.awaitLines(20, 1);
         }
     }
 

@@ -133,6 +133,11 @@ public final class ApplyThread implements Runnable {
         observer = transactions;
     }
 
+    /** Any thread. */
+    public void stopIfSnapshotThrows() {
+        runner.underTest = true;
+    }
+
     public ApplyProgress progress() {
         return progress;
     }

@@ -39,13 +39,13 @@ public final class SnapshotWriter {
         return failedNanos - nanos > 0 ? lastFailure : null;
     }
 
-    /** Takes the views, and returns the task that writes them. Failures of a state machine propagate. Apply thread. */
+    /** Takes the views, and returns the task that writes them. Apply thread. */
     Runnable capture(SnapshotHeader header, ViewJobs.Job job) {
         long reportedBytes = runner.stateBytes();
         policy.onSnapshot(reportedBytes);
         Zxid zxid = header.zxid();
         boolean checkpoint = runner.machines().takesCheckpoints();
-        Snapshot view = checkpoint ? runner.checkpoint(zxid, job.views) : runner.snapshot(zxid, job.views);
+        Snapshot view = runner.snapshot(job.views, checkpoint);
         int format = checkpoint ? Checkpoint.SNAPSHOT_FORMAT : runner.snapshotFormat();
         return () -> {
             long began = System.nanoTime();

@@ -42,6 +42,9 @@ public final class StateMachineRunner {
     private final Consumer<Zxid> firstOfEpoch;
     private long epoch;
 
+    /** See {@link io.zab.protocol.DriverControl#stopIfSnapshotThrows}. */
+    volatile boolean underTest;
+
     /**
      * Creates a runner.
      *
@@ -98,45 +101,35 @@ public final class StateMachineRunner {
         return machines.views();
     }
 
-    /** Captures the state after {@code zxid}. The caller must close the group, unless this throws. */
-    Snapshot snapshot(Zxid zxid, OpenViews.Group group) {
-        return database().mount() != MountedDatabase.NO_MOUNT
-                ? copy(group)
-                : capture(zxid, () -> machines.snapshot(group));
-    }
-
-    /** Like {@link #snapshot}, but a failure only makes the view throw, so that the node goes on (rule D9). */
+    /** Captures the state. A failure only makes the view throw, so that the node goes on (rule D9). The caller closes the group. */
     public Snapshot copy(OpenViews.Group group) {
-        try {
-            return Objects.requireNonNull(machines.snapshot(group), "it returned null");
-        } catch (Throwable t) {
-            return out -> {
-                throw new IOException(SNAPSHOT_FAILED + t, t);
-            };
-        }
+        return capture(() -> machines.snapshot(group), false);
     }
 
-    /** Like {@link #snapshot}, for a view of format 5. */
-    Snapshot checkpoint(Zxid zxid, OpenViews.Group group) {
-        return capture(zxid, () -> machines.checkpoint(group));
+    /** Like {@link #copy}, for the node's own snapshot or checkpoint. */
+    Snapshot snapshot(OpenViews.Group group, boolean checkpoint) {
+        boolean onlyHeap = checkpoint || database().mount() == MountedDatabase.NO_MOUNT;
+        return capture(() -> checkpoint ? machines.checkpoint(group) : machines.snapshot(group), underTest && onlyHeap);
     }
 
     MountedDatabase database() {
         return machines.database();
     }
 
-    private static Snapshot capture(Zxid zxid, Supplier<@Nullable Snapshot> views) {
-        Snapshot view;
+    private static Snapshot capture(Supplier<@Nullable Snapshot> views, boolean fatal) {
         try {
-            view = views.get();
+            return Objects.requireNonNull(views.get(), "it returned null");
         } catch (Throwable t) {
-            throw new StateMachineFailure(snapshotFailureMessage(zxid, "threw " + t), t);
+            if (fatal) {
+                throw new StateMachineFailure(
+                        SNAPSHOT_FAILED + t
+                                + ". This test node stops. In production, its log would fill the disk. Fix snapshot()",
+                        t);
+            }
+            return out -> {
+                throw new IOException(SNAPSHOT_FAILED + t, t);
+            };
         }
-        if (view == null) {
-            throw new StateMachineFailure(
-                    snapshotFailureMessage(zxid, "returned null"), new NullPointerException("snapshot returned null"));
-        }
-        return view;
     }
 
     long stateBytes() {
@@ -161,11 +154,6 @@ public final class StateMachineRunner {
     /** The format of the view that {@link #snapshot} returns now. */
     public int snapshotFormat() {
         return machines.snapshotFormat();
-    }
-
-    private static String snapshotFailureMessage(Zxid zxid, String how) {
-        return "the state machine " + how + " while taking a snapshot after " + zxid
-                + ", so its state is unknown. This node stops; its data is intact. Fix the state machine and restart";
     }
 
     /** Cancels all views and waits for them, because they may read what a restore frees. Returns false if the node closes first. */

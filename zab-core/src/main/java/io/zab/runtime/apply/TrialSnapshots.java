@@ -54,7 +54,7 @@ final class TrialSnapshots {
                 } catch (Throwable t) {
                     String effect = machine.mount().id() == machines.database().mount()
                             ? "The node can write no full copy and no backup"
-                            : "The node will stop when a real snapshot is due";
+                            : "Without snapshots, the log fills the disk";
                     log.error(name + " failed. " + effect + ". Fix snapshot()", t);
                 }
             }

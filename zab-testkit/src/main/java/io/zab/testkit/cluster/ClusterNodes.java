@@ -134,6 +134,7 @@ final class ClusterNodes<T extends @Nullable Object> {
         roster.configure(id, builder);
         ZabNode node = builder.transport(transport).start();
         ((DriverControl) node).observeTransactions(transactions::add);
+        ((DriverControl) node).stopIfSnapshotThrows();
         nodes.put(id, new Incarnation<>(builder, node, transport, value));
     }
 

@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.NodeStatus;
 import io.zab.Reason;
 import io.zab.Role;
+import io.zab.Snapshot;
+import io.zab.StateMachine;
 import io.zab.Timeouts;
+import io.zab.Transaction;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -52,6 +56,33 @@ class TestClusterTest {
                 assertThat(cluster.node(id).status().ready()).isTrue();
                 assertThat(cluster.get(id).mount().activeVersion()).isPositive();
             }
+        }
+    }
+
+    @Test
+    void snapshotThatThrowsFailsTheTest() {
+        StateMachine broken = new StateMachine() {
+            @Override
+            public byte[] apply(Transaction transaction) {
+                return new byte[0];
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                throw new IllegalStateException("not serializable");
+            }
+
+            @Override
+            public void restore(DataInputStream in) {}
+        };
+        try (var cluster =
+                TestCluster.start(1, builder -> builder.stateMachine(broken).snapshotEvery(20, 1 << 20))) {
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 1000; i++) {
+                            cluster.node(1).propose(new byte[1]).join();
+                        }
+                    })
+                    .hasStackTraceContaining("not serializable");
         }
     }
 
