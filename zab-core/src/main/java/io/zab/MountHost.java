@@ -173,6 +173,14 @@ public interface MountHost {
     }
 
     /**
+     * Returns how far the completed {@linkplain #leaseBarrier lease barriers} may have overtaken the log. No node had applied a
+     * command after both this position and this node's state when any of them began.
+     */
+    default Zxid leaseIndex() {
+        return Zxid.NONE;
+    }
+
+    /**
      * Stops the node because the library cannot go on, for example because one of its threads has died. The node is then
      * neither live nor ready, and calls {@link NodeListener#onFatalError}. It neither waits nor throws, and has no effect
      * on a stopped node. The default does nothing.

@@ -98,6 +98,19 @@ final class LeaderTransfer {
         }
     }
 
+    /** Returns false if a transfer is in progress, or the target is unsuitable or could have to hand the leadership back. */
+    boolean beginIfHealthy(PeerId to, String detail) {
+        FollowerProgress session = followers.of(to);
+        if (target != null
+                || session == null
+                || unsuitableReason(to, session) != null
+                || context.links.applyRank(to) < context.applyHealth.exportRank()) {
+            return false;
+        }
+        begin(session, Reason.HANDED_OVER, detail);
+        return true;
+    }
+
     private void begin(FollowerProgress to, Reason reason, String detail) {
         target = to;
         this.reason = reason;

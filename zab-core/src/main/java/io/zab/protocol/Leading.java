@@ -341,6 +341,10 @@ final class Leading extends PeerRole {
         }
     }
 
+    boolean giveWayTo(PeerId target, String detail) {
+        return broadcast != null && broadcast.leaderTransfer().beginIfHealthy(target, detail);
+    }
+
     /** Starts a transfer to the best target because this node is shutting down. */
     void transferForShutdown() {
         if (broadcast != null) {

@@ -328,6 +328,11 @@ public final class Peer {
                 "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
     }
 
+    /** Begins a leadership transfer if this peer leads and the target is no less healthy. Returns whether it has. */
+    boolean giveWayTo(PeerId target, String detail) {
+        return role instanceof Leading leading && leading.giveWayTo(target, detail);
+    }
+
     /** Requests a change of the voters. {@link Effects#changed} reports the outcome exactly once. */
     public void change(ChangeRequest request) {
         LeaderChanges.route(context, role, request);

@@ -95,6 +95,7 @@
  *       given its {@code IdentitySettings} and each {@code ForeignNode}.
  *   <li>{@code IdleDetector}: whether the driver may sleep until the next heartbeat.
  *   <li>{@code LeaseBarriers}: how much of the log a lease renewal must wait for.
+ *   <li>{@code LeaderLag}: when a leader with a backlog hands over.
  * </ul>
  *
  * <h2>Source</h2>

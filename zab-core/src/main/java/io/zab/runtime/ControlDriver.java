@@ -87,7 +87,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
                 .forEach(mount -> requested.put(mount.own().id(), new AtomicBoolean()));
         permits.reserve(reservedPermits());
         this.layouts = new LayoutGuard(config.self(), config.mounts(), scope.log());
-        this.leases = new LeaseDriver(config, recovered);
+        this.leases = new LeaseDriver(config, recovered, (to, note) -> control().sendNote(to, note));
         this.listFile = new ListFile(config.disk(), scope.log());
         this.control = new Control(
                 settings,
@@ -186,9 +186,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     }
 
     void note(PeerId from, long link, Note note) {
-        if (note instanceof Note.LeaderApplied report) {
-            leases.barriers.onLeaderApplied(report.position());
-        }
+        leases.onNote(running().peer, from, note);
         layouts.onNote(from, link, note);
         control.note(from, link, note);
     }

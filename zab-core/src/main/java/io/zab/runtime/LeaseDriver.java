@@ -2,35 +2,59 @@ package io.zab.runtime;
 
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.Zxid;
 import io.zab.message.LogRecord;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
+import io.zab.protocol.LeaderLag;
 import io.zab.protocol.LeaseBarriers;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.support.Nanos;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
-/** Connects {@link LeaseBarriers} to a running node. Confined to the protocol thread, except for {@link #inspects}. */
+/** Connects {@link LeaseBarriers} and {@link LeaderLag} to a running node. Protocol thread, except where noted. */
 final class LeaseDriver {
     /** By mount. It never changes. */
     private final Map<Integer, BiPredicate<PeerId, ByteBuffer>> threats = new HashMap<>();
 
     final LeaseBarriers<PendingRead<?>> barriers;
 
-    LeaseDriver(NodeConfig config, Recovered recovered) {
+    private final LeaderLag lag;
+    private final BiConsumer<PeerId, Note> notes;
+    private Zxid applied = Zxid.NONE;
+    private volatile Zxid readIndex = Zxid.NONE;
+
+    LeaseDriver(NodeConfig config, Recovered recovered, BiConsumer<PeerId, Note> notes) {
+        this.notes = notes;
         for (MountSpec mount : config.mounts()) {
             mount.listener().leaseThreats().ifPresent(test -> threats.put(mount.id(), test));
         }
         barriers = new LeaseBarriers<>(
                 recovered.range().last(), this::isThreat, config.timeouts().heartbeat());
+        lag = new LeaderLag(
+                config.timeouts().heartbeat(),
+                config.timeouts().followerTimeout(),
+                () -> config.mounts().stream()
+                        .anyMatch(mount ->
+                                inspects(mount.id()) && mount.listener().hasSessions()),
+                System.nanoTime());
     }
 
+    /** See {@link io.zab.MountHost#leaseIndex}. Any thread. */
+    Zxid readIndex() {
+        return readIndex;
+    }
+
+    /** Any thread. */
     boolean inspects(int mount) {
         return threats.containsKey(mount);
     }
@@ -51,11 +75,32 @@ final class LeaseDriver {
         }
     }
 
+    void onConfirmed(PendingRead<?> renewal, Zxid point) {
+        readIndex = Zxid.max(readIndex, point);
+        lag.setLease(Nanos.of(renewal.deadline()));
+        barriers.add(renewal, point);
+    }
+
+    void onNote(Peer peer, PeerId from, Note note) {
+        if (note instanceof Note.LeaderApplied report) {
+            barriers.onLeaderApplied(report.position());
+        } else if (note instanceof Note.LeaderLags question && lag.onAsked(question.position(), applied)) {
+            notes.accept(from, new Note.Volunteer());
+        } else if (note instanceof Note.Volunteer) {
+            lag.onVolunteer(peer, from);
+        }
+    }
+
     void afterRound(Peer peer, ApplyThread apply, long now) {
+        if (threats.isEmpty()) {
+            return;
+        }
+        applied = apply.progress().position();
+        lag.afterRound(peer, applied, now, (to, position) -> notes.accept(to, new Note.LeaderLags(position)));
         if (!barriers.isEmpty()) {
             PeerStatus status = peer.status();
             if (status.role() == Role.LEADING) {
-                barriers.onLeaderApplied(apply.progress().position());
+                barriers.onLeaderApplied(applied);
             }
             barriers.release(status.committed(), now, apply::renew);
         }

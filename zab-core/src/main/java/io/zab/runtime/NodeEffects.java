@@ -290,7 +290,7 @@ final class NodeEffects implements Effects {
     public void barrierReached(ReadRequest barrier, Zxid point) {
         PendingRead<?> read = (PendingRead<?>) barrier;
         if (read.isRenewal()) {
-            leases.barriers.add(read, point);
+            leases.onConfirmed(read, point);
         } else {
             forApply.add(new ApplyWork.Read(read, point));
         }

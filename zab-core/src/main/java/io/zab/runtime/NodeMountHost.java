@@ -156,6 +156,11 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public Zxid leaseIndex() {
+        return driver.leases().readIndex();
+    }
+
+    @Override
     public void flush() {
         node.flush();
     }

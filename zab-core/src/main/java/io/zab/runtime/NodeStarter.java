@@ -142,7 +142,7 @@ public final class NodeStarter {
         this.mountEvents = new MountEvents(config.mounts(), scope);
         this.clusterIdWatch = new ClusterIdWatch(
                 log, config.identity().clusterId() == null && !board.peer().bootstrapped());
-        this.transfer = new StateTransfer(driver.control()::sendTransfer);
+        this.transfer = new StateTransfer(driver.control()::sendNote);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.zab.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.Mount;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +83,31 @@ class BacklogTest {
                 }
                 return value == THREAT;
             });
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void laggingLeaderHandsOverAndItsLossNamesTheLag() throws Exception {
+        try (TestCluster<Coordination> cluster = TestCluster.start(3, builder -> {
+            Coordination zab = Coordination.create();
+            builder.mount(zab.mount());
+            return zab;
+        })) {
+            int leader = cluster.awaitLeader();
+            int other = leader % 3 + 1;
+            Hold held = cluster.get(leader).lock("shared").acquireBlocking();
+            var waiting = cluster.get(leader).lock("shared").acquire();
+            for (int i = 0; i < STEPS; i++) {
+                var unused = cluster.node(leader).readLocal(this::work, WAIT);
+            }
+            cluster.await(() -> steps.get() > 10);
+
+            cluster.get(other).lock("shared").acquireBlocking().close();
+
+            assertThat(held.isValid()).isFalse();
+            assertThatThrownBy(waiting::get).hasMessageContaining("lagged behind the log");
+            slow = false;
         }
     }
 

@@ -172,9 +172,9 @@ public final class Control {
         return peer.equals(settings.self()) ? standing : link == null ? null : link.standing;
     }
 
-    /** Sends a step of a transfer, and returns false if the peer has no link that carries notes. Any thread. */
-    public boolean sendTransfer(PeerId to, Note.Transfer step) {
-        return links.send(to, step);
+    /** Sends one of the driver's notes, and returns false if the peer has no link that carries notes. Any thread. */
+    public boolean sendNote(PeerId to, Note note) {
+        return links.send(to, note);
     }
 
     private void requestPayloadLimit(PeerId to) {

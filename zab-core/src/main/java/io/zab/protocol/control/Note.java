@@ -37,6 +37,12 @@ public sealed interface Note {
     /** States how far a leader has applied the log, if that is before a read index that it sends. The driver handles it. */
     record LeaderApplied(Zxid position) implements Note {}
 
+    /** Asks a voter to lead, because the leader has been before this commit point for a lease. The driver handles it. */
+    record LeaderLags(Zxid position) implements Note {}
+
+    /** Agrees to a {@link LeaderLags}. The driver handles it. */
+    record Volunteer() implements Note {}
+
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {
         /** The order is that of the codes on the wire. */

@@ -34,6 +34,8 @@ final class NoteCodec {
     private static final int STANDING = 33;
     private static final int LAYOUT = 40;
     private static final int LEADER_APPLIED = 41;
+    private static final int LEADER_LAGS = 42;
+    private static final int VOLUNTEER = 43;
 
     /** The kind of a transfer's first step. The other steps follow. */
     private static final int TRANSFER = 48;
@@ -72,6 +74,10 @@ final class NoteCodec {
                 writeSteps(out, pending.steps());
             } else if (note instanceof Note.LeaderApplied report) {
                 writeHead(out, LEADER_APPLIED, report.position().value());
+            } else if (note instanceof Note.LeaderLags lag) {
+                writeHead(out, LEADER_LAGS, lag.position().value());
+            } else if (note instanceof Note.Volunteer) {
+                out.writeByte(VOLUNTEER);
             } else if (note instanceof Note.Finish) {
                 out.writeByte(FINISH);
             } else if (note instanceof Note.ListEdit edit) {
@@ -130,7 +136,9 @@ final class NoteCodec {
             case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
             case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
             case PENDING_STEPS -> readSteps(in);
-            case LEADER_APPLIED -> readApplied(in.readLong());
+            case LEADER_APPLIED -> new Note.LeaderApplied(readZxid(in));
+            case LEADER_LAGS -> new Note.LeaderLags(readZxid(in));
+            case VOLUNTEER -> new Note.Volunteer();
             case FINISH -> new Note.Finish();
             case LIST_EDIT -> new Note.ListEdit(bytes.length == 2 && bytes[1] == 1);
             case STANDING -> readStanding(in.readUnsignedByte());
@@ -142,9 +150,9 @@ final class NoteCodec {
         };
     }
 
-    private static Note readApplied(long position) throws IOException {
+    private static Zxid readZxid(DataInputStream in) throws IOException {
         try {
-            return new Note.LeaderApplied(new Zxid(position));
+            return new Zxid(in.readLong());
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -49,6 +49,8 @@ class NoteTest {
         assertBytes(
                 new Note.PendingSteps(List.of(new UpgradeStep(256, 4, true, "no"))), "18 01 0100 00000004 01 00026e6f");
         assertBytes(new Note.Finish(), "19");
+        assertBytes(new Note.LeaderLags(new Zxid(0x0102030405060708L)), "2a0102030405060708");
+        assertBytes(new Note.Volunteer(), "2b");
         assertBytes(new Note.LeaderApplied(new Zxid(0x0102030405060708L)), "290102030405060708");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");

@@ -5,16 +5,20 @@ import static io.zab.recipes.sim.LoadRun.PAYLOAD_BYTES;
 import static io.zab.recipes.sim.LoadRun.SCALE;
 import static io.zab.recipes.sim.LoadRun.SECOND;
 
+import io.zab.Codec;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.remote.ClientSettings;
+import io.zab.recipes.queue.QueueOptions;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,6 +56,7 @@ enum LoadKind {
             long stream = run.random.nextInt(3) * 5;
             new Bystander(run, run.anyNode().recipes.engine()).queuesFor(3 * SECOND + size * cost * 5 / 4);
             run.every(50 * MILLISECOND, () -> LongStream.range(0, stream).forEach(i -> node.tryWrite(1)));
+            run.expectTransfers(17 * SECOND, 0);
             long[] applied = {0};
             run.after(
                     3 * SECOND,
@@ -65,6 +70,69 @@ enum LoadKind {
                                     + " microseconds were applied"));
         }
     },
+    /** Only the leader is slow, and keeps asking for the bystander's free lock. It must hand over once. */
+    LAGGING_LEADER(28) {
+        @Override
+        void start(LoadRun run) {
+            run.second.slow = run.third.slow = () -> false;
+            bystanderAt(run, run.random.nextBoolean() ? run.second : run.third).queuesFor(11 * SECOND);
+            repeat(run, () -> run.leader.recipes.engine().lock("free").acquire().thenCompose(Hold::release));
+            writeBacklog(run, SECOND, 25 * SECOND);
+            run.expectTransfers(27 * SECOND, 1);
+        }
+    },
+
+    /** Each node is slow while it leads. The leadership must not return to the first. */
+    LAG_FOLLOWS_LEADER(70) {
+        @Override
+        void start(LoadRun run) {
+            run.nodes().forEach(node -> node.slow = () -> node.recipes.isLeading() && run.now() < 70 * SECOND);
+            long cost = run.random.nextLong(300, 600) * MILLISECOND;
+            run.every(100 * MILLISECOND, () -> run.anyNode().tryWriteCosting(cost, () -> {}));
+            run.expectTransfers(69 * SECOND, 2);
+        }
+    },
+
+    /** A follower or its client gets a message behind a backlog, and the leader takes it if that lease ends. */
+    LAGGING_CONSUMER(14) {
+        @Override
+        void start(LoadRun run) {
+            run.leader.slow = run.second.slow = () -> false;
+            Duration lease = Duration.ofMillis(run.random.nextLong(1000, 3000));
+            Set<Long> seen = new HashSet<>();
+            boolean[] repeated = {false};
+            Consumer<Engine> take = zab -> repeat(
+                    run,
+                    () -> zab.queue("mail", Codec.strings(), QueueOptions.defaults())
+                            .take(lease, Duration.ofMinutes(1))
+                            .thenCompose(taken -> {
+                                repeated[0] |= !seen.add(taken.orElseThrow().id())
+                                        && taken.orElseThrow().attempt() == 1;
+                                return taken.orElseThrow().ack();
+                            }));
+            take.accept(
+                    run.random.nextInt(3) > 0
+                            ? run.third.recipes.engine()
+                            : new LoadClient(run, run.third, "bystander").zab);
+            run.after(SECOND, () -> take.accept(run.leader.recipes.engine()));
+            writeBacklog(run, 2 * SECOND, run.random.nextLong(2 * SECOND, 5 * SECOND));
+            run.after(2600 * MILLISECOND, () -> {
+                var unused = run.second
+                        .recipes
+                        .engine()
+                        .queue("mail", Codec.strings(), QueueOptions.defaults())
+                        .offer("reminder");
+                run.after(10 * MILLISECOND, () -> run.second.tryWriteCosting(200 * MILLISECOND, () -> {}));
+            });
+            run.after(
+                    13 * SECOND,
+                    () -> run.check(
+                            seen.size() == 1 && !repeated[0],
+                            "FirstAttemptIsNew",
+                            "a message was lost, or arrived again as attempt 1"));
+        }
+    },
+
     /** The delay on the leader's links rises to between 100 and 550 ms each way, so gradually that the leader stays. */
     SLOW_LEADER(20) {
         @Override
@@ -249,6 +317,13 @@ enum LoadKind {
         var unused = call.get()
                 .whenComplete((result, failure) ->
                         run.after(failure == null ? 1 : 100 * MILLISECOND, () -> repeat(run, call)));
+    }
+
+    /** Writes this much work for the slow nodes within half a second. */
+    private static void writeBacklog(LoadRun run, long afterNanos, long workNanos) {
+        for (int i = 0; i < 100; i++) {
+            run.after(afterNanos + i * 5 * MILLISECOND, () -> run.second.tryWriteCosting(workNanos / 100, () -> {}));
+        }
     }
 
     private static void writeLargeRecords(LoadRun run, int mibPerSecond) {

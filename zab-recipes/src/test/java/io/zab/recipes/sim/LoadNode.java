@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A server in a {@link LoadRun}. Its apply thread pays for each command and for each byte that a client is sent. */
@@ -45,6 +46,12 @@ final class LoadNode implements ProcessClient, RecipeHost {
 
     RecipeNode recipes;
     Gateway gateway;
+
+    /** Whether costly commands cost this node their time. */
+    BooleanSupplier slow = () -> true;
+
+    /** How often it has begun to lead. */
+    int terms;
 
     private final LoadRun run;
     private ProcessHost host;
@@ -93,7 +100,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
         return tryWrite(record, () -> {});
     }
 
-    /** Like {@link #tryWrite(int)}, for a command that takes this long to apply on every node. */
+    /** Like {@link #tryWrite(int)}, for a command that takes this long to apply on every slow node. */
     boolean tryWriteCosting(long applyNanos, Runnable applied) {
         return tryWrite(
                 ByteBuffer.allocate(1 + Long.BYTES)
@@ -160,7 +167,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
         ByteBuffer payload = transaction.payload();
         byte[] record = new byte[payload.remaining() - Long.BYTES];
         payload.get(payload.position() + Long.BYTES, record);
-        boolean costly = record.length > 0 && record[0] == COSTLY_WRITE;
+        boolean costly = record.length > 0 && record[0] == COSTLY_WRITE && slow.getAsBoolean();
         long nanos = costly ? ByteBuffer.wrap(record).getLong(1) : COMMAND_NANOS;
         host.occupyApplyThread(nanos);
         costs.onApplied(mountOf(record), nanos);
@@ -190,6 +197,7 @@ final class LoadNode implements ProcessClient, RecipeHost {
 
     @Override
     public void onLeading(long epoch) {
+        terms++;
         post(() -> recipes.onLeading(epoch));
     }
 
@@ -233,6 +241,11 @@ final class LoadNode implements ProcessClient, RecipeHost {
                 deadline.toNanos(),
                 () -> locked(() -> completion.complete(new Zxid(recipes.state().zxid()), null)),
                 cause -> post(() -> completion.complete(null, SimNode.exception(new Outcome.NotApplied(cause)))));
+    }
+
+    @Override
+    public long leaseIndex() {
+        return host.leaseIndex().value();
     }
 
     @Override

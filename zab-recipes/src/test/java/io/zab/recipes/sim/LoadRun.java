@@ -107,6 +107,24 @@ final class LoadRun implements Workload {
     @Override
     public void end() {}
 
+    List<LoadNode> nodes() {
+        return List.of(nodes);
+    }
+
+    void expectTransfers(long afterNanos, int count) {
+        int before = terms();
+        after(
+                afterNanos,
+                () -> check(
+                        terms() - before == count,
+                        "LeaderLag",
+                        "the leader changed " + (terms() - before) + " times instead of " + count));
+    }
+
+    private int terms() {
+        return nodes().stream().mapToInt(node -> node.terms).sum();
+    }
+
     LoadNode anyNode() {
         return nodes[random.nextInt(nodes.length)];
     }

@@ -277,6 +277,11 @@ final class SimNode implements ProcessClient, RecipeHost {
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
     }
 
+    @Override
+    public long leaseIndex() {
+        return host.leaseIndex().value();
+    }
+
     private Outcome counted(Outcome outcome) {
         if (!(outcome instanceof Outcome.NotApplied)) {
             run.count(outcome instanceof Outcome.Unknown ? Activity.UNKNOWN_OUTCOMES : Activity.LOST_RESULTS);

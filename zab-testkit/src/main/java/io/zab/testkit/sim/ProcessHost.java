@@ -100,8 +100,14 @@ public final class ProcessHost {
         if (!simulation.isSettled()) {
             SimRead read = process.clients().read(0, null, deadline(leaseNanos), reached);
             read.renewal = true;
+            process.lag.setLease(leaseNanos);
             read.onFailure(failed);
         }
+    }
+
+    /** See {@link io.zab.MountHost#leaseIndex}. */
+    public Zxid leaseIndex() {
+        return process.leaseIndex;
     }
 
     /** Adds this much work to the apply thread. Later batches and reads wait for it. */
@@ -149,6 +155,14 @@ public final class ProcessHost {
         SimProcess follower = simulation.process(to.value());
         if (follower != null) {
             follower.leases.onLeaderApplied(position);
+        }
+    }
+
+    /** Like {@link #reportApplied}, for a lagging leader's question. */
+    void reportLag(PeerId to, Zxid position) {
+        SimProcess follower = simulation.process(to.value());
+        if (follower != null) {
+            follower.onLeaderLags(process, position);
         }
     }
 

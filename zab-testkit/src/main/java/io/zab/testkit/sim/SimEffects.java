@@ -138,6 +138,7 @@ final class SimEffects implements Effects {
         SimRead read = (SimRead) barrier;
         clients.readIndexed(read, point);
         if (read.renewal) {
+            process.leaseIndex = Zxid.max(process.leaseIndex, point);
             process.leases.add(read, point);
         } else {
             apply.offer(new SimReads.IndexedRead(read, point));

@@ -11,6 +11,7 @@ import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
 import io.zab.protocol.DriverSettings;
+import io.zab.protocol.LeaderLag;
 import io.zab.protocol.LeaseBarriers;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
@@ -57,6 +58,8 @@ public final class SimProcess {
     private final Peer peer;
     private final Hearing hearing;
     final LeaseBarriers<SimRead> leases;
+    final LeaderLag lag;
+    Zxid leaseIndex = Zxid.NONE;
     private final long epochRecordsMax;
 
     private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
@@ -117,6 +120,8 @@ public final class SimProcess {
                 found.range().last(),
                 record -> host == null || host.client().threatensLease(record.peer(), record.payload()),
                 settings.timings().heartbeat());
+        this.lag = new LeaderLag(
+                settings.timings().heartbeat(), settings.timings().followerTimeout(), () -> true, clock());
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
         var driver = new DriverSettings(
@@ -261,7 +266,18 @@ public final class SimProcess {
         }
     }
 
+    void onLeaderLags(SimProcess leader, Zxid position) {
+        input(unused -> {
+            if (lag.onAsked(position, apply.position())) {
+                leader.input(theirs -> leader.lag.onVolunteer(theirs.peer(), settings.self()));
+            }
+        });
+    }
+
     private void releaseRenewals() {
+        if (host != null) {
+            lag.afterRound(peer, apply.position(), clock(), host::reportLag);
+        }
         if (!leases.isEmpty()) {
             if (effects.leads()) {
                 leases.onLeaderApplied(apply.position());

@@ -20,6 +20,7 @@ import io.zab.recipes.internal.format.command.Threats;
 import io.zab.recipes.internal.node.console.LargestUser;
 import io.zab.recipes.internal.process.Engine;
 import io.zab.recipes.internal.process.LocalProcess;
+import io.zab.recipes.internal.process.LossCause;
 import io.zab.recipes.internal.process.RecipeHost;
 import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.RecipeThreads;
@@ -241,6 +242,19 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public void leaseBarrier(Duration lease, Completion completion) {
         forward(host().leaseBarrier(lease), completion);
+    }
+
+    @Override
+    public long leaseIndex() {
+        return host().leaseIndex().value();
+    }
+
+    @Override
+    public LossCause outageCause() {
+        NodeStatus status = host().node().status();
+        return status.leader() != null && status.appliedZxid().isBefore(status.committedZxid())
+                ? LossCause.LAG
+                : LossCause.NO_QUORUM;
     }
 
     private void forward(CompletableFuture<?> future, Completion completion) {

@@ -21,6 +21,7 @@ public abstract class Claim {
     boolean applied;
 
     long queuedAt;
+    long sentAt;
     /** The number of the last release or other outbox command that this node issued before the claim. */
     long follows;
 
@@ -31,6 +32,11 @@ public abstract class Claim {
     /** Returns {@link ClaimId#NONE} while the claim waits for a session, and after it has ended. */
     public final ClaimId claimId() {
         return id;
+    }
+
+    /** Returns a time at which no node had applied the record that granted this claim. */
+    protected final long timeBefore(long grantZxid) {
+        return Math.max(sentAt, process.session().ages.timeBefore(grantZxid));
     }
 
     protected final Lease lease() {

@@ -118,6 +118,7 @@ public final class Claims {
             return task.runIn(lease.session());
         }
         ClaimId id = new ClaimId(lease.session(), requests + 1);
+        claim.sentAt = process.scheduler().now();
         if (!process.host()
                 .tryPropose(claim.command(id), RecipeHost.NEVER, (result, failure) -> onResult(id, result, failure))) {
             return false;

@@ -105,6 +105,11 @@ public interface RecipeHost extends Platform {
         readBarrier(MountHost.Lane.CONTROL, lease, completion);
     }
 
+    /** See {@link MountHost#leaseIndex}. */
+    default long leaseIndex() {
+        return 0;
+    }
+
     /** See {@link MountHost#isStandalone}. */
     default boolean isStandalone() {
         return false;
@@ -120,9 +125,9 @@ public interface RecipeHost extends Platform {
         return LossCause.NO_QUORUM;
     }
 
-    /** Explains {@link #outageCause} to the user. */
-    default String describeOutage() {
-        return "this node had no quorum, or did not apply transactions";
+    /** Explains a result of {@link #outageCause} to the user. */
+    default String describeOutage(LossCause cause) {
+        return cause == LossCause.LAG ? "this node's state machine lagged behind the log" : "this node had no quorum";
     }
 
     /** See {@link MountHost#isSuspended}. */

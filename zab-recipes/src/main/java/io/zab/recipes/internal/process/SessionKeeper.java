@@ -48,6 +48,8 @@ public final class SessionKeeper {
         }
     }
 
+    final RecordAges ages = new RecordAges();
+
     private final RecipeProcess process;
     private @Nullable Attempt current;
     private final AtomicLongArray losses = new AtomicLongArray(LossCause.values().length);
@@ -152,7 +154,7 @@ public final class SessionKeeper {
                 stalled >= leaseNanos() / 3 ? LossCause.STALLED : process.host().outageCause();
         String because = cause == LossCause.STALLED
                 ? "this process stalled for " + stalled / 1_000_000 + " ms"
-                : process.host().describeOutage();
+                : process.host().describeOutage(cause);
         lapse(attempt, cause, "it could not be renewed for " + leaseNanos() / 1_000_000 + " ms, because " + because);
     }
 
@@ -210,6 +212,8 @@ public final class SessionKeeper {
             Session session = process.views().session(attempt.id);
             if (failure == null && session != null && !session.isSuspected()) {
                 attempt.lateNanosAtRenewal = late;
+                ages.onRenewal(
+                        Math.max(process.host().leaseIndex(), process.views().zxid()), began);
                 extend(attempt, began);
             }
         });

@@ -346,8 +346,8 @@ public final class RemoteHost implements RecipeHost {
     }
 
     @Override
-    public String describeOutage() {
-        return (uplink.foundNoQuorum() ? "its servers had no quorum (" : "it reached no working server (")
+    public String describeOutage(LossCause cause) {
+        return (cause == LossCause.NO_QUORUM ? "its servers had no quorum (" : "it reached no working server (")
                 + uplink.problem() + ")";
     }
 

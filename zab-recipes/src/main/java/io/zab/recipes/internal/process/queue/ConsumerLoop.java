@@ -223,6 +223,9 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         /** The record at which the take was first seen in the state. */
         private long seenAt = Long.MAX_VALUE;
 
+        /** The claim whose lease was doubtful when its message arrived. */
+        private ClaimId doubted = ClaimId.NONE;
+
         Take() {
             super(ConsumerLoop.this.process);
         }
@@ -237,7 +240,7 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
         protected void refresh() {
             refusal = null;
             seenAt = Math.min(seenAt, process.views().zxid());
-            if (run != null) {
+            if (run != null || doubted.equals(claimId())) {
                 return;
             }
             if (!(process.views().claim(claimId()) instanceof View.Taken taken)) {
@@ -249,14 +252,32 @@ final class ConsumerLoop<T> implements QueueConsumer, BackgroundWork {
                     advance();
                     return;
                 }
+                if (queue.isDoubtful(timeBefore(taken.token()), options.lease().toNanos())) {
+                    confirm(taken);
+                    return;
+                }
                 if (taken.token() <= seenAt) {
                     prefetch.onBacklog(concurrency);
                 }
-                run = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
-                takes.remove(this);
-                start(run, taken);
-                advance();
+                deliver(taken);
             }
+        }
+
+        /** If the lease has ended, the claim goes missing and is sent again. */
+        private void confirm(View.Taken taken) {
+            doubted = claimId();
+            queue.confirm(taken.id(), taken.message(), options.lease().toNanos(), kept -> {
+                if (kept && claimId().equals(taken.message().taker())) {
+                    deliver(taken);
+                }
+            });
+        }
+
+        private void deliver(View.Taken taken) {
+            run = new HandlerRun<>(ConsumerLoop.this, this, lease(), taken.id(), taken.message());
+            takes.remove(this);
+            start(run, taken);
+            advance();
         }
 
         @Override

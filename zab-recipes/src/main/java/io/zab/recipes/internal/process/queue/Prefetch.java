@@ -203,6 +203,11 @@ final class Prefetch<T> {
         @Override
         protected void refresh() {
             if (taken == null && process.views().claim(claimId()) instanceof View.Taken granted) {
+                if (consumer.queue.isDoubtful(
+                        timeBefore(granted.token()), consumer.options.lease().toNanos())) {
+                    giveBack();
+                    return;
+                }
                 taken = granted;
                 arrivedAt = process.scheduler().now();
                 window = Math.min(window + 1, limit);

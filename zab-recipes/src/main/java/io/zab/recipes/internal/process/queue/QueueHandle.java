@@ -277,7 +277,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 Runnable grant = () -> handOver(claim, lease, id, message);
                 if (requests.rejectIfExhausted(taken)) {
                     continueWaiting();
-                } else if (taken.limited()) {
+                } else if (taken.limited() || requests.isDoubtful(timeBefore(taken.token()), leaseNanos)) {
                     Consumer<Boolean> onRecorded = begun -> {
                         if (begun) {
                             deliverGrant(grant);
@@ -285,7 +285,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                             onNotBegun(claim, lease);
                         }
                     };
-                    requests.begin(id, message, leaseNanos, withinTimeout(onRecorded, () -> giveBack(claim)));
+                    Consumer<Boolean> inTime = withinTimeout(onRecorded, () -> giveBack(claim));
+                    if (taken.limited()) {
+                        requests.begin(id, message, leaseNanos, inTime);
+                    } else {
+                        requests.confirm(id, message, leaseNanos, inTime);
+                    }
                 } else {
                     deliverGrant(grant);
                 }

@@ -83,12 +83,43 @@ public final class QueueRequests {
         return Records.encode(new TakeAhead(claim, name, offered(), leaseNanos));
     }
 
+    /**
+     * Returns whether a lease that began after {@code since} may end before this process learns of it, because its state lags.
+     * A lag below the gap between two renewals cannot be measured. A standalone node starts a lease only once it has applied it.
+     */
+    boolean isDoubtful(long since, long leaseNanos) {
+        long age = process.scheduler().now() - since;
+        return age > leaseNanos / 2
+                && age
+                        > Math.min(
+                                process.settings().lease().toNanos() / 4,
+                                process.settings().timeouts().followerTimeout().toNanos())
+                && !process.host().isStandalone();
+    }
+
+    /** Extends a doubtful lease until it outlasts the lag, and reports whether the application may see the message. */
+    void confirm(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
+        var extend = new QueueCommand.Extend(id, leased.token(), leaseNanos);
+        process.outbox().send(Records.encode(extend), afterExtension(id, leased, leaseNanos, then));
+    }
+
+    private Outbox.Waiter afterExtension(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
+        long sentAt = process.scheduler().now();
+        return failure -> {
+            boolean kept = failure == null && isLeased(leased.taker());
+            if (kept && isDoubtful(sentAt, leaseNanos)) {
+                confirm(id, leased, 3 * (process.scheduler().now() - sentAt), then);
+            } else {
+                then.accept(kept);
+            }
+        };
+    }
+
     /** Records that a delivery begins, and reports whether the application may see it. */
     void begin(long id, Message leased, long leaseNanos, Consumer<Boolean> then) {
         process.assertLocked();
         var begin = new DeliveryCommand.Begin(new QueueCommand.Extend(id, leased.token(), leaseNanos));
-        process.outbox()
-                .send(Records.encode(begin), failure -> then.accept(failure == null && isLeased(leased.taker())));
+        process.outbox().send(Records.encode(begin), afterExtension(id, leased, leaseNanos, then));
     }
 
     /**
