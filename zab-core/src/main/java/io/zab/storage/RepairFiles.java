@@ -14,8 +14,11 @@ import java.util.TreeMap;
 
 /** The files of a replica whose state differs: the marker that keeps it out of service, and the states that repairs replaced. */
 public final class RepairFiles {
-    /** Only its existence matters. Its text is for the operator. */
+    /** Its text is for the operator, except for a leading {@link #DISPUTED}. */
     public static final String MARKER = "diverged";
+
+    /** Begins the marker if no majority has decided. */
+    public static final String DISPUTED = "disputed ";
 
     private static final String FOLDER = "replaced";
     private static final String AGREED = "agreed";
@@ -30,6 +33,15 @@ public final class RepairFiles {
             file.sync();
         }
         disk.syncDirectory("");
+    }
+
+    /** Reads an existing marker. */
+    public static boolean isDisputed(Disk disk) throws IOException {
+        ByteBuffer start = ByteBuffer.allocate(DISPUTED.length());
+        try (DiskFile file = disk.open(MARKER, false)) {
+            file.read(0, start);
+        }
+        return start.flip().equals(StandardCharsets.UTF_8.encode(DISPUTED));
     }
 
     public static void unmark(Disk disk) throws IOException {

@@ -7,8 +7,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +22,16 @@ import org.sqlite.core.Codes;
 final class Contents {
     private static final Pattern MODULE = Pattern.compile("\\bUSING\\s+(FTS5|RTREE|RTREE_I32)\\b");
 
+    private static final int DESCRIBED_CHARS_MAX = 200;
+
     private final Database db;
     private final DataOutputStream out;
 
-    Contents(Database db, DataOutputStream out) {
+    private final @Nullable Consumer<String> descriptions;
+
+    /** @param descriptions receives each row as text instead, unless it is null */
+    Contents(Database db, DataOutputStream out, @Nullable Consumer<String> descriptions) {
+        this.descriptions = descriptions;
         this.db = db;
         this.out = out;
     }
@@ -29,9 +39,11 @@ final class Contents {
     void write() throws SQLException, IOException {
         out.writeBytes(Migrations.history(db));
         for (String pragma : SqlRules.STORED_PRAGMAS) {
-            writeRows("PRAGMA " + pragma);
+            writeRows("the pragmas", "PRAGMA " + pragma);
         }
-        writeRows("SELECT type, name, sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_stat*' ORDER BY type, name");
+        writeRows(
+                "the schema",
+                "SELECT type, name, sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_stat*' ORDER BY type, name");
         for (String[] table : db.rows("""
                 SELECT name, list.type, sql FROM pragma_table_list AS list JOIN sqlite_schema AS stored USING (name)
                 WHERE schema = 'main' AND stored.type = 'table' AND name NOT GLOB 'sqlite_stat*' AND name NOT IN ('zab_state', 'zab_scripts')
@@ -62,8 +74,10 @@ final class Contents {
                 order.add(SqlText.quote(key[0]) + " COLLATE " + SqlText.quote(key[1]) + key[2]);
             }
         }
-        writeRows("SELECT " + String.join(",", columns) + " FROM " + SqlText.quote(table)
-                + (order.isEmpty() ? " NOT INDEXED" : " ORDER BY " + String.join(",", order)));
+        writeRows(
+                "table " + table,
+                "SELECT " + String.join(",", columns) + " FROM " + SqlText.quote(table)
+                        + (order.isEmpty() ? " NOT INDEXED" : " ORDER BY " + String.join(",", order)));
     }
 
     private void writeVirtualTable(String name, SqlText definition) throws SQLException, IOException {
@@ -73,24 +87,46 @@ final class Contents {
         }
         if (module.group(1).equals("FTS5")) {
             db.execute("CREATE VIRTUAL TABLE temp.zab_local_terms USING fts5vocab(main, " + name + ", row)");
-            writeRows("SELECT * FROM zab_local_terms");
+            writeRows("index " + name, "SELECT * FROM zab_local_terms");
             db.execute("DROP TABLE zab_local_terms");
         } else {
-            writeRows("SELECT * FROM " + name + " ORDER BY 1");
+            writeRows("table " + name, "SELECT * FROM " + name + " ORDER BY 1");
         }
     }
 
-    private void writeRows(String sql) throws SQLException, IOException {
+    private void writeRows(String source, String sql) throws SQLException, IOException {
         try (Statement statement = db.connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             int columns = rows.getMetaData().getColumnCount();
             while (rows.next()) {
+                if (descriptions != null) {
+                    descriptions.accept(describe(rows) + " in " + source);
+                    continue;
+                }
                 for (int i = 1; i <= columns; i++) {
                     writeValue(rows.getObject(i));
                 }
             }
             out.writeByte(0);
+            if (descriptions != null) {
+                descriptions.accept("no further row in " + source);
+            }
         }
+    }
+
+    private static String describe(ResultSet row) throws SQLException {
+        Set<String> values = new LinkedHashSet<>(); // A rowid may repeat its alias.
+        for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+            Object value = row.getObject(i);
+            String text = value instanceof byte[] blob
+                    ? "x'" + HexFormat.of().formatHex(blob) + "'"
+                    : value instanceof String ? "'" + value + "'" : String.valueOf(value);
+            if (text.length() > DESCRIBED_CHARS_MAX) {
+                text = text.substring(0, DESCRIBED_CHARS_MAX) + "... with hash " + text.hashCode();
+            }
+            values.add(row.getMetaData().getColumnName(i) + "=" + text);
+        }
+        return "the row " + values;
     }
 
     private void writeValue(@Nullable Object value) throws IOException {

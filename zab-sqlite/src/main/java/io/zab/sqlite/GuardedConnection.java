@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -49,6 +50,9 @@ abstract class GuardedConnection {
     void onExecuted(SqlText statement) throws SQLException {}
 
     void onRollback() {}
+
+    /** Receives the text and each bound value of a statement that may write. */
+    void onWritten(@Nullable Object input) {}
 
     final <T extends @Nullable Object> T lendTo(Sqlite.Query<T> work) throws SQLException {
         try {
@@ -157,8 +161,20 @@ abstract class GuardedConnection {
                 }
             }
             if (executes || name.equals("addBatch")) {
-                statements.forEach(statement -> rollbacks += statement.verb().equals("ROLLBACK") ? 1 : 0);
-                statements.forEach(statement -> writes += statement.verb().equals("SELECT") ? 0 : 1);
+                for (SqlText statement : statements) {
+                    rollbacks += statement.verb().equals("ROLLBACK") ? 1 : 0;
+                    if (!statement.verb().equals("SELECT")) {
+                        writes++;
+                        onWritten(statement.sql());
+                    }
+                }
+            } else if (args.length > 1
+                    && name.startsWith("set")
+                    && target instanceof PreparedStatement
+                    && !statements.isEmpty()
+                    && !statements.get(0).verb().equals("SELECT")) {
+                onWritten(args[0]);
+                onWritten(args[1]);
             }
             Object result = call(method, args);
             if (executes && !statements.isEmpty()) {

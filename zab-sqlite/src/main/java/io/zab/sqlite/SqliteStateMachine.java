@@ -2,20 +2,26 @@ package io.zab.sqlite;
 
 import io.zab.DatabaseFiles;
 import io.zab.Mount;
+import io.zab.ScannedState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Transaction;
 import io.zab.TypedOnDiskStateMachine;
 import io.zab.VersionedSchema;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteJDBCLoader;
 
 /**
  * A replicated SQLite database. A subclass supplies the schema and the SQL of each command, and keeps no state in fields. Pass it to
@@ -29,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the results
  */
 public abstract class SqliteStateMachine<C, R extends @Nullable Object>
-        implements TypedOnDiskStateMachine<C, R>, VersionedSchema {
+        implements TypedOnDiskStateMachine<C, R>, VersionedSchema, ScannedState {
     private final Migrations migrations;
     private volatile @Nullable OpenDatabase database;
     private String scriptHistory = "";
@@ -185,11 +191,31 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         }
         return out -> {
             try (view) {
-                new Contents(view, out).write();
+                new Contents(view, out, null).write();
             } catch (SQLException e) {
                 throw new IOException(e.getMessage(), e);
             }
         };
+    }
+
+    @Override
+    public final long replicaWritesHash() {
+        return opened().writer().writesHash();
+    }
+
+    @Override
+    public final String replicaAdvice() {
+        return "In SQLite, the usual causes are Java's clock, a UUID or random number, a changed formula, and another driver or time zone. This node has sqlite-jdbc "
+                + SQLiteJDBCLoader.getVersion() + " and the time zone " + ZoneId.systemDefault();
+    }
+
+    @Override
+    public final void replicaRows(Consumer<String> rows) {
+        try (Database view = opened().view()) {
+            new Contents(view, new DataOutputStream(OutputStream.nullOutputStream()), rows).write();
+        } catch (SQLException | IOException e) {
+            throw new IllegalStateException("Cannot read the rows: " + e.getMessage(), e);
+        }
     }
 
     final boolean hasSchema() {

@@ -45,6 +45,7 @@ final class Writer implements AutoCloseable {
     private long uncommittedBytes;
     private Schema schema;
     private long checksum;
+    private long writesHash;
     private boolean inTransaction;
     private @Nullable Command running;
     private volatile @Nullable Thread applyThread;
@@ -98,6 +99,10 @@ final class Writer implements AutoCloseable {
         });
     }
 
+    long writesHash() {
+        return writesHash;
+    }
+
     long checksum() {
         return checksum;
     }
@@ -133,6 +138,7 @@ final class Writer implements AutoCloseable {
             throw reject(command, e);
         }
         end(command);
+        writesHash += command.written.finish(transaction.zxid());
         // A script's own hash stands for its changes.
         long changes = script == 0 ? command.changesHash() : 0;
         checksum = changes == 0 ? checksum : 31 * checksum + changes;
@@ -194,6 +200,7 @@ final class Writer implements AutoCloseable {
             throw cause;
         }
         long expected = checksum;
+        long counted = writesHash;
         List<Applied> lost = List.copyOf(uncommitted);
         uncommitted.clear();
         uncommittedBytes = 0;
@@ -202,6 +209,7 @@ final class Writer implements AutoCloseable {
         for (Applied each : lost) {
             run(each.transaction, each.script, each.work);
         }
+        writesHash = counted;
         if (checksum != expected) {
             throw new SQLException("apply changed other rows when it was repeated, so it is not deterministic");
         }
@@ -265,6 +273,7 @@ final class Writer implements AutoCloseable {
     /** What one command has done so far. */
     final class Command extends GuardedConnection {
         private final Map<String, LongSummaryStatistics> changedRowids = new HashMap<>();
+        private final WriteHash written = new WriteHash();
         private long changedRows;
         private boolean changesSchema;
         private boolean createsVirtualTable;
@@ -351,6 +360,11 @@ final class Writer implements AutoCloseable {
         @Override
         void onRollback() {
             rejection = new SQLException("The command called rollback()");
+        }
+
+        @Override
+        void onWritten(@Nullable Object input) {
+            written.add(input);
         }
 
         @Override

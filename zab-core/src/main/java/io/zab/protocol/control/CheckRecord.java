@@ -31,8 +31,14 @@ public sealed interface CheckRecord extends Announcement {
      * @param forced whether diverged nodes have a say, because an operator has forced a repair
      * @param atStart whether only voters and starting nodes take part, and only with own digests (rule C11); a trailing byte,
      *     present only if true. Versions up to 0.5.0 take part with all their digests
+     * @param routine whether a node gives the scan up for other work; a second trailing byte, present only if true
      */
-    record Compare(Zxid prepare, boolean confirming, boolean forced, boolean atStart) implements CheckRecord {}
+    record Compare(Zxid prepare, boolean confirming, boolean forced, boolean atStart, boolean routine)
+            implements CheckRecord {
+        public Compare(Zxid prepare, boolean confirming, boolean forced, boolean atStart) {
+            this(prepare, confirming, forced, atStart, false);
+        }
+    }
 
     /**
      * One node's digest of one state machine.
@@ -73,7 +79,13 @@ public sealed interface CheckRecord extends Announcement {
         /** A state on the heap may write its snapshot in any order, and files are not hashed. */
         UNORDERED,
         /** A database writes sorted rows. */
-        ROWS
+        ROWS,
+        /** Like {@link #ROWS}, of a {@link io.zab.ScannedState}. A further trailing byte states that. */
+        SCANNED;
+
+        boolean areRows() {
+            return this == ROWS || this == SCANNED;
+        }
     }
 
     /**
@@ -95,6 +107,11 @@ public sealed interface CheckRecord extends Announcement {
     /** Asks all nodes for a snapshot. */
     record TakeSnapshot() implements CheckRecord {}
 
+    /** Asks each node with a {@link io.zab.ScannedState} for the hash of its writes after this batch. */
+    record Probe() implements CheckRecord {}
+
+    record Probed(Zxid position, long writesHash) implements CheckRecord {}
+
     @Override
     default byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(512).putInt(MAGIC);
@@ -107,13 +124,15 @@ public sealed interface CheckRecord extends Announcement {
                     .putLong(it.prepare.value())
                     .put(bit(it.confirming))
                     .put(bit(it.forced));
-            putTrailingBit(out, it.atStart);
+            if (it.atStart || it.routine) {
+                putTrailingBit(out.put(bit(it.atStart)), it.routine);
+            }
         } else if (this instanceof Digest it) {
             putText(out.put((byte) 4).putLong(it.position.value()).putInt(it.id), it.mount);
             out.putInt(it.version).putLong(it.code).putLong(it.hash);
             out.putLong(it.snapshotHash).putLong(it.agreed.value());
             if (it.contents != Contents.UNSTATED) {
-                out.put(bit(it.contents == Contents.ROWS));
+                putTrailingBit(out.put(bit(it.contents.areRows())), it.contents == Contents.SCANNED);
             }
         } else if (this instanceof Reported it) {
             out.put((byte) 5).putLong(it.position.value()).putInt(it.digests).put(bit(it.diverged));
@@ -124,6 +143,10 @@ public sealed interface CheckRecord extends Announcement {
             putText(out.put((byte) 7).putLong(it.position.value()), it.error);
         } else if (this instanceof TakeSnapshot) {
             out.put((byte) 20);
+        } else if (this instanceof Probe) {
+            out.put((byte) 21);
+        } else if (this instanceof Probed it) {
+            out.put((byte) 22).putLong(it.position.value()).putLong(it.writesHash);
         }
         return Arrays.copyOf(out.array(), out.position());
     }
@@ -135,7 +158,7 @@ public sealed interface CheckRecord extends Announcement {
             return switch (in.getInt() == MAGIC ? in.get() : 0) {
                 case 1 -> new Prepare(trailingBit(in));
                 case 2 -> new Prepared(zxid(in), in.get() != 0);
-                case 3 -> new Compare(zxid(in), in.get() != 0, in.get() != 0, trailingBit(in));
+                case 3 -> new Compare(zxid(in), in.get() != 0, in.get() != 0, trailingBit(in), trailingBit(in));
                 case 4 ->
                     new Digest(
                             zxid(in),
@@ -151,6 +174,8 @@ public sealed interface CheckRecord extends Announcement {
                 case 6 -> new Repair(PeerId.of(in.getInt()), PeerId.of(in.getInt()), in.getLong());
                 case 7 -> new Repaired(zxid(in), text(in));
                 case 20 -> new TakeSnapshot();
+                case 21 -> new Probe();
+                case 22 -> new Probed(zxid(in), in.getLong());
                 default -> null;
             };
         } catch (BufferUnderflowException | IllegalArgumentException malformed) {
@@ -173,7 +198,10 @@ public sealed interface CheckRecord extends Announcement {
     }
 
     private static Contents contents(ByteBuffer in) {
-        return !in.hasRemaining() ? Contents.UNSTATED : in.get() == 1 ? Contents.ROWS : Contents.UNORDERED;
+        if (!in.hasRemaining()) {
+            return Contents.UNSTATED;
+        }
+        return in.get() != 1 ? Contents.UNORDERED : trailingBit(in) ? Contents.SCANNED : Contents.ROWS;
     }
 
     private static Zxid zxid(ByteBuffer in) {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +33,7 @@ final class Comparison {
     final boolean confirming;
     final boolean forced;
     final boolean atStart;
+    final boolean routine;
     private final Set<PeerId> voters;
     private final Map<Subject, Map<PeerId, Digest>> digests = new LinkedHashMap<>();
     private final Map<PeerId, Reported> reports = new TreeMap<>();
@@ -50,6 +51,7 @@ final class Comparison {
         this.confirming = compare.confirming();
         this.forced = compare.forced();
         this.atStart = compare.atStart();
+        this.routine = compare.routine();
         this.voters = voters;
     }
 
@@ -63,7 +65,9 @@ final class Comparison {
                     .removeIf(replica -> !atStart && !nextVoters.contains(replica.node) && !hasReported(replica.node));
         }
         digests.forEach((subject, all) -> {
-            recordAgreement(next.agreed, subject.id, sides(all));
+            if (confirming || !isScanned(all)) {
+                recordAgreement(next.agreed, subject.id, sides(all));
+            }
             if (isFull()) {
                 recordAgreement(next.rowsAgreed, subject.id, sides(rowsOf(subject, all), Digest::snapshotHash));
             }
@@ -106,6 +110,7 @@ final class Comparison {
     /** Returns the mounts of which all voters have the same digest. */
     Stream<Integer> unanimousMounts() {
         return digests.entrySet().stream()
+                .filter(entry -> confirming || !isScanned(entry.getValue()))
                 .filter(entry -> sides(entry.getValue()).stream().anyMatch(side -> side.containsAll(voters)))
                 .map(entry -> entry.getKey().id);
     }
@@ -127,11 +132,11 @@ final class Comparison {
 
     ReplicaComparison result(Set<PeerId> observers) {
         Set<PeerId> checked = new TreeSet<>(reports.keySet());
-        checked.removeIf(node -> !hasAllDigests(node) || lacksDatabase(node));
+        checked.removeIf(node -> !hasAllDigests(node) || (voters.contains(node) && lacksDatabase(node)));
         List<Difference> differences = new ArrayList<>();
         digests.forEach((subject, all) -> {
             List<List<PeerId>> sides = sides(all);
-            if (sides.size() > 1) {
+            if (sides.size() > 1 && !isScanned(all)) {
                 differences.add(new Difference(
                         subject.mount, sides, lastAgreed(agreed, subject.id, sides), subject.version > 0));
             }
@@ -155,20 +160,43 @@ final class Comparison {
         return confirming && !atStart;
     }
 
-    /** Returns the databases whose rows differ although their digests agree. Only a full comparison changes them (rule C12). */
+    /** Returns whether this is a routine scan for which some node had no time. */
+    boolean wasGivenUp() {
+        return routine && !reports.keySet().stream().allMatch(this::hasHashed);
+    }
+
+    boolean lacksScanAtStart() {
+        return atStart && !confirming && hasScannedState();
+    }
+
+    private boolean hasScannedState() {
+        return digests.values().stream().anyMatch(Comparison::isScanned);
+    }
+
+    private static boolean isScanned(Map<PeerId, Digest> all) {
+        return all.values().stream().anyMatch(it -> it.contents() == Contents.SCANNED);
+    }
+
+    List<Difference> earlierRows() {
+        return earlierRows;
+    }
+
+    /** Returns the differences between databases that the digests do not report. Only a scan changes them (rule C12). */
     List<Difference> rowDifferences() {
-        if (!isFull()) {
+        if (!isFull() && !(confirming && hasScannedState())) {
             return earlierRows;
         }
         List<Difference> differences = new ArrayList<>();
         digests.forEach((subject, all) -> {
             Map<PeerId, Digest> rows = rowsOf(subject, all);
-            if (rows.values().stream()
-                            .map(it -> List.of(it.hash(), it.snapshotHash()))
-                            .distinct()
-                            .count()
-                    > sides(rows).size()) {
-                List<List<PeerId>> sides = sides(rows, Digest::snapshotHash);
+            List<List<PeerId>> sides = sides(rows, Digest::snapshotHash);
+            if (isScanned(all) && sides.size() > 1) {
+                differences.add(new Difference(
+                        subject.mount,
+                        sides,
+                        lastAgreed(agreed, subject.id, sides),
+                        sides(rows, Digest::hash).size() > 1));
+            } else if (equalSides(rows).size() > sides(rows).size()) {
                 differences.add(new Difference(subject.mount, sides, lastAgreed(rowsAgreed, subject.id, sides), false));
             }
         });
@@ -188,7 +216,8 @@ final class Comparison {
         List<List<PeerId>> missed = earlier.sides().stream()
                 .filter(side -> !side.equals(largest) || side.stream().noneMatch(scanned::containsKey))
                 .map(side -> side.stream()
-                        .filter(node -> !scanned.containsKey(node) && (voters.contains(node) || hasReported(node)))
+                        .filter(node ->
+                                !scanned.containsKey(node) && (atStart || voters.contains(node) || hasReported(node)))
                         .toList())
                 .filter(side -> !side.isEmpty())
                 .toList();
@@ -196,7 +225,7 @@ final class Comparison {
         sides.addAll(missed);
         if (!missed.isEmpty() && sides.size() > 1) {
             differences.removeIf(found -> found.mount().equals(earlier.mount()));
-            differences.add(new Difference(earlier.mount(), sides, earlier.lastAgreed(), false));
+            differences.add(new Difference(earlier.mount(), sides, earlier.lastAgreed(), earlier.ownDigest()));
         }
     }
 
@@ -205,8 +234,8 @@ final class Comparison {
         return digests.entrySet().stream()
                 .filter(entry -> isMostCommonVersion(entry.getKey()))
                 .map(Map.Entry::getValue)
-                .anyMatch(all ->
-                        !all.containsKey(node) && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
+                .anyMatch(all -> !all.containsKey(node)
+                        && all.values().stream().anyMatch(it -> it.contents().areRows()));
     }
 
     /** Returns whether a majority shares other rows than the node's, or {@code before} if this comparison does not show it. */
@@ -214,7 +243,7 @@ final class Comparison {
         for (var entry : digests.entrySet()) {
             Map<PeerId, Digest> all = entry.getValue();
             Digest own = all.get(node);
-            if (own != null && own.contents() == Contents.ROWS && (own.version() == 0 || isFull())) {
+            if (own != null && own.contents().areRows() && (own.version() == 0 || isFull())) {
                 var sides = own.version() == 0 ? sides(all) : sides(rowsOf(entry.getKey(), all), Digest::snapshotHash);
                 return sides.stream()
                         .filter(side -> isMajority(side.stream()))
@@ -230,7 +259,8 @@ final class Comparison {
     private static Map<PeerId, Digest> rowsOf(Subject subject, Map<PeerId, Digest> all) {
         Map<PeerId, Digest> rows = new TreeMap<>(all);
         rows.values().removeIf(it -> it.contents() == Contents.UNORDERED);
-        return subject.version > 0 && rows.values().stream().anyMatch(it -> it.contents() == Contents.ROWS)
+        return subject.version > 0
+                        && rows.values().stream().anyMatch(it -> it.contents().areRows())
                 ? rows
                 : Collections.emptyMap();
     }
@@ -242,7 +272,12 @@ final class Comparison {
                 && !hasAllDigests(node)
                 && digests.values().stream()
                         .anyMatch(all -> !all.containsKey(node)
-                                && all.values().stream().anyMatch(it -> it.contents() == Contents.ROWS));
+                                && all.values().stream()
+                                        .anyMatch(it -> it.contents().areRows()));
+    }
+
+    boolean hasMajorityReported() {
+        return isMajority(reports.keySet().stream());
     }
 
     boolean hasMajorityHashed() {
@@ -297,7 +332,7 @@ final class Comparison {
 
     private boolean isOutvoted(PeerId node) {
         return ownDigests(node)
-                .anyMatch(all -> sides(all).stream()
+                .anyMatch(all -> equalSides(all).stream()
                         .anyMatch(side -> isMajority(side.stream()
                                 .filter(this::isInService)
                                 .filter(other -> contradicts(all, node, other)))));
@@ -306,22 +341,39 @@ final class Comparison {
     /** Returns whether the serving voters share a digest that contradicts the starting node's. */
     private boolean isDisputed(PeerId node) {
         Reported report = reports.get(node);
-        return report != null
-                && report.starting()
-                && ownDigests(node).anyMatch(all -> {
-                    List<PeerId> serving =
-                            all.keySet().stream().filter(this::isServingVoter).toList();
-                    return sides(all).stream().anyMatch(side -> side.containsAll(serving))
-                            && !serving.isEmpty()
-                            && !differsOnEveryVoter(all)
-                            && serving.stream().allMatch(other -> contradicts(all, node, other));
-                });
+        return report != null && report.starting() && ownDigests(node).anyMatch(all -> disputes(all, node));
+    }
+
+    private boolean disputes(Map<PeerId, Digest> all, PeerId node) {
+        List<PeerId> serving =
+                all.keySet().stream().filter(this::isServingVoter).toList();
+        return equalSides(all).stream().anyMatch(side -> side.containsAll(serving))
+                && !serving.isEmpty()
+                && !differsOnEveryVoter(all)
+                && serving.stream().allMatch(other -> contradicts(all, node, other));
+    }
+
+    /** Returns whether the serving voters contradict both the digest and the rows of this database. */
+    boolean disputesDatabase(PeerId node, int mount) {
+        return scansOf(node, mount).anyMatch(all -> disputes(all, node));
+    }
+
+    /** Returns whether voters serve, and do not dispute this database. After a restart of all nodes, none serves yet. */
+    boolean acceptsDatabase(PeerId node, int mount) {
+        return scansOf(node, mount)
+                .anyMatch(all -> all.keySet().stream().anyMatch(this::isServingVoter) && !disputes(all, node));
+    }
+
+    private Stream<Map<PeerId, Digest>> scansOf(PeerId node, int mount) {
+        return ownDigests(node)
+                .filter(all ->
+                        confirming && Objects.requireNonNull(all.get(node)).id() == mount);
     }
 
     /** Returns whether three or more voters have all reported, and no two agree. No majority can then decide a dispute. */
     private boolean differsOnEveryVoter(Map<PeerId, Digest> all) {
         return voters.size() >= 3
-                && sides(all).stream().filter(side -> votersIn(side) == 1).count() == voters.size();
+                && equalSides(all).stream().filter(side -> votersIn(side) == 1).count() == voters.size();
     }
 
     /** Two codes with the same 64-bit hash of the empty state differ only by the mounts' versions. */
@@ -360,7 +412,9 @@ final class Comparison {
                 .thenComparing(side -> side.stream().allMatch(this::isInService));
         return digests.entrySet().stream()
                         .anyMatch(entry -> loses(
-                                node, sides(entry.getValue()), entry.getKey().version() == 0 ? byVoters : byStanding))
+                                node,
+                                equalSides(entry.getValue()),
+                                entry.getKey().version() == 0 ? byVoters : byStanding))
                 || rowDifferences().stream().anyMatch(rows -> loses(node, rows.sides(), byVoters));
     }
 
@@ -386,7 +440,7 @@ final class Comparison {
                 .filter(all -> all.containsKey(node));
     }
 
-    private boolean hasAllDigests(PeerId node) {
+    boolean hasAllDigests(PeerId node) {
         Reported report = reports.get(node);
         return report != null
                 && report.digests()
@@ -405,13 +459,22 @@ final class Comparison {
         return nodes.filter(voters::contains).count() > voters.size() / 2;
     }
 
-    private static List<List<PeerId>> sides(Map<PeerId, Digest> all) {
-        return sides(all, Digest::hash);
+    /** Groups the nodes by their digests, or by their rows if only those count. */
+    private List<List<PeerId>> sides(Map<PeerId, Digest> all) {
+        return sides(all, confirming && isScanned(all) ? Digest::snapshotHash : Digest::hash);
     }
 
-    private static List<List<PeerId>> sides(Map<PeerId, Digest> all, ToLongFunction<Digest> hash) {
-        Map<Long, List<PeerId>> sides = new LinkedHashMap<>();
-        all.forEach((node, digest) -> sides.computeIfAbsent(hash.applyAsLong(digest), any -> new ArrayList<>())
+    /** Also separates nodes whose rows are known to differ, because those are no majority against another (rule C4). */
+    private List<List<PeerId>> equalSides(Map<PeerId, Digest> all) {
+        boolean rows = confirming
+                && all.values().stream().anyMatch(it -> it.contents().areRows())
+                && all.values().stream().noneMatch(it -> it.contents() == Contents.UNORDERED);
+        return rows && !isScanned(all) ? sides(all, it -> List.of(it.hash(), it.snapshotHash())) : sides(all);
+    }
+
+    private static List<List<PeerId>> sides(Map<PeerId, Digest> all, Function<Digest, Object> hash) {
+        Map<Object, List<PeerId>> sides = new LinkedHashMap<>();
+        all.forEach((node, digest) -> sides.computeIfAbsent(hash.apply(digest), any -> new ArrayList<>())
                 .add(node));
         return List.copyOf(sides.values());
     }

@@ -9,9 +9,12 @@ import io.zab.protocol.control.CheckRecord.Compare;
 import io.zab.protocol.control.CheckRecord.Digest;
 import io.zab.protocol.control.CheckRecord.Prepare;
 import io.zab.protocol.control.CheckRecord.Prepared;
+import io.zab.protocol.control.CheckRecord.Probe;
+import io.zab.protocol.control.CheckRecord.Probed;
 import io.zab.protocol.control.CheckRecord.Repair;
 import io.zab.protocol.control.CheckRecord.Repaired;
 import io.zab.protocol.control.CheckRecord.Reported;
+import io.zab.protocol.control.ScanSchedule.Need;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +36,13 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaControl {
     /** How long to wait for a node that may be down or run an older version. */
     public static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** What this node should start. */
+    public enum Due {
+        NOTHING,
+        COMPARISON,
+        ROUTINE_SCAN
+    }
 
     private enum Phase {
         /** The node replays the records from before its start, and acts on none of them. */
@@ -45,6 +56,13 @@ public final class ReplicaControl {
     private final PeerId self;
     private final ReplicaEffects effects;
     private final Schedule schedule;
+    private final ScanSchedule scans;
+    private final WriteProbes probes;
+    private final int databaseMount;
+
+    /** Whether this node's database is a {@link io.zab.ScannedState}. */
+    private final boolean scanned;
+
     private final StartCheck start;
     private final Map<Integer, Zxid> agreements;
     private final Map<PeerId, Prepared> prepared = new TreeMap<>();
@@ -56,7 +74,8 @@ public final class ReplicaControl {
             new Comparison(Zxid.NONE, new Compare(Zxid.NONE, false, false, false), Collections.emptySet());
     private long beganNanos;
     private boolean unpublished;
-    private volatile boolean otherRows;
+    private long hashNanos;
+    private volatile ReplicaMark mark;
 
     // The last published comparison.
     private volatile @Nullable ReplicaComparison latest;
@@ -72,13 +91,20 @@ public final class ReplicaControl {
      */
     public ReplicaControl(
             PeerId self,
-            boolean suspended,
+            ReplicaMark mark,
+            int databaseMount,
+            boolean scanned,
             Map<Integer, Zxid> agreements,
             Function<PeerId, @Nullable Standing> standings,
             ReplicaEffects effects,
             long now) {
         this.self = self;
-        this.standing = suspended ? Standing.SUSPENDED : Standing.UNCHECKED;
+        this.mark = mark;
+        this.databaseMount = databaseMount;
+        this.scanned = scanned;
+        this.scans = new ScanSchedule(now);
+        this.probes = new WriteProbes(now);
+        this.standing = mark.standing().isOutOfService() ? mark.standing() : Standing.UNCHECKED;
         this.start = new StartCheck(self, standings);
         this.agreements = new TreeMap<>(agreements);
         this.effects = effects;
@@ -98,32 +124,58 @@ public final class ReplicaControl {
     public synchronized void registered(PeerId peer, boolean hasData, PeerMembers members, long now) {
         awaited.remove(peer);
         prepared.remove(peer);
+        if (!isReplaying() && hasData) {
+            requestScan(members.voters().contains(peer) ? Need.SOON : Need.ROUTINE);
+        }
         if (!isReplaying() && hasData && !members.voters().contains(peer)) {
             schedule.onObserverJoined(now);
             start.onObserverJoined();
         }
     }
 
-    /** Reports that a snapshot has replaced the state. */
-    public synchronized void restored() {
-        phase = Phase.REPLAYING;
+    /** A process has started, perhaps with another release or a fresh copy. */
+    private void requestScan(Need need) {
+        if (scanned || mark.otherRows() || !current.rowDifferences().isEmpty()) {
+            scans.request(need);
+        }
     }
 
-    /** Reports what is stored about the rows of a database that was just opened or restored. */
-    public synchronized void databaseOpened(boolean hasOtherRows) {
-        otherRows = hasOtherRows;
+    /** Reports a batch with a command for the database. */
+    public synchronized void databaseWritten() {
+        probes.onWrite();
+        if (scanned || mark.otherRows()) {
+            scans.request(Need.ROUTINE);
+        }
+    }
+
+    /** Reports that a snapshot has replaced the state, and what is stored about the rows that the database has now. */
+    public synchronized void restored(boolean otherRows) {
+        phase = Phase.REPLAYING;
+        mark = new ReplicaMark(mark.standing(), otherRows);
     }
 
     /** Reports that the source's state has replaced this node's. */
     public synchronized void repaired() {
         standing = Standing.SERVING;
-        restored();
+        restored(false);
+        setMark(ReplicaMark.NONE, () -> "the node was repaired");
+    }
+
+    private void setMark(ReplicaMark next, Supplier<String> evidence) {
+        ReplicaMark before = mark;
+        mark = next;
+        if (!next.equals(before)) {
+            effects.storeMark(before, next, evidence.get());
+        }
     }
 
     /** Ends the replay, because the state includes this process's registration record. */
     public synchronized void caughtUp(boolean hasData, PeerMembers members) {
         phase = Phase.CAUGHT_UP;
-        if (isSuspended() || (hasData && !members.observers().contains(self))) {
+        if (hasData) {
+            requestScan(Need.SOON);
+        }
+        if (standing.isOutOfService() || (hasData && !members.observers().contains(self))) {
             schedule.onDoubt();
         }
     }
@@ -134,8 +186,11 @@ public final class ReplicaControl {
         }
     }
 
-    public synchronized void hashed(long elapsedNanos) {
-        schedule.onHashed(elapsedNanos, current.atStart);
+    public synchronized void hashed(long elapsedNanos, boolean routine) {
+        hashNanos = elapsedNanos;
+        if (!routine) {
+            schedule.onHashed(elapsedNanos, current.atStart);
+        }
     }
 
     /** Reports a record of the batch that ends at {@code position}, once that batch is applied. */
@@ -155,12 +210,29 @@ public final class ReplicaControl {
         } else if (record instanceof Digest digest) {
             current.add(from, digest);
         } else if (record instanceof Reported report) {
+            if (isScanning()) {
+                scans.onProgress(now);
+            }
             onReported(from, report, members);
+        } else if (record instanceof Probe && scanned && !isReplaying()) {
+            Probed reply = new Probed(position, effects.writesHash());
+            probes.onProbe(reply, now);
+            effects.propose(reply);
+        } else if (record instanceof Probed reply) {
+            // A difference that is already reported needs no early scan.
+            if (probes.differs(from, reply) && current.rowDifferences().isEmpty()) {
+                scans.request(Need.SOON);
+            }
         } else if (record instanceof Repair request && !isReplaying()) {
             onRepair(request, position);
         } else if (record instanceof Repaired outcome) {
             repaired.put(from, outcome);
         }
+    }
+
+    /** A scan costs the time that most voters need. One that lags or hangs must not put the next scan off. */
+    private boolean isScanning() {
+        return phase == Phase.COMPARING && current.isFull() && !current.hasMajorityReported();
     }
 
     private boolean takesPart(boolean atStart, PeerMembers members) {
@@ -185,20 +257,25 @@ public final class ReplicaControl {
             phase = Phase.COMPARING;
             schedule.onComparison(compare.atStart());
             start.onComparison();
+            if (current.isFull()) {
+                scans.onBegin(now);
+            }
             effects.report(position, compare, compare.forced() && isSuspended() ? Standing.SERVING : standing);
         }
     }
 
     private void onReported(PeerId from, Reported report, PeerMembers members) {
         current.add(from, report);
-        otherRows = current.hasOtherRows(self, otherRows);
+        boolean acts = phase == Phase.COMPARING && members.pendingVoters().isEmpty();
+        setMark(
+                new ReplicaMark(
+                        acts ? actOn(current.verdict(self)) : mark.standing(),
+                        current.hasOtherRows(self, mark.otherRows())),
+                () -> current.result(Collections.emptySet()).toString());
         if (phase != Phase.COMPARING) {
             return;
         }
         unpublished = true;
-        if (members.pendingVoters().isEmpty()) {
-            actOn(current.verdict(self));
-        }
         Map<Integer, Zxid> before = new TreeMap<>(agreements);
         current.unanimousMounts().forEach(mount -> agreements.put(mount, current.position));
         if (!agreements.equals(before)) {
@@ -206,28 +283,22 @@ public final class ReplicaControl {
         }
     }
 
-    private void actOn(Verdict own) {
+    /** Suspends or resumes this node, and returns the standing to store. */
+    private Standing actOn(Verdict own) {
         if (isSuspended()) {
-            if (own.endsSuspension()) {
-                resume();
-            }
+            standing = own.endsSuspension() ? Standing.SERVING : standing;
+            return standing;
+        } else if (own == Verdict.OUTVOTED && current.confirming) {
+            standing = Standing.SUSPENDED;
+            return standing;
         } else if (own == Verdict.OUTVOTED) {
-            if (current.confirming) {
-                suspend();
-            } else {
-                schedule.onDoubt();
-            }
+            schedule.onDoubt();
+        } else if (standing.isStarting() && own == Verdict.DISPUTED && current.disputesDatabase(self, databaseMount)) {
+            return Standing.DISPUTED;
+        } else if (own.endsSuspension() || current.acceptsDatabase(self, databaseMount)) {
+            return Standing.SERVING;
         }
-    }
-
-    private void suspend() {
-        standing = Standing.SUSPENDED;
-        effects.suspend(current.result(Collections.emptySet()));
-    }
-
-    private void resume() {
-        standing = Standing.SERVING;
-        effects.resume(current.result(Collections.emptySet()));
+        return mark.standing();
     }
 
     private void onRepair(Repair request, Zxid position) {
@@ -239,8 +310,8 @@ public final class ReplicaControl {
         }
     }
 
-    /** Publishes a finished comparison, and returns whether this node should start the next one. */
-    public synchronized boolean advance(PeerStatus status, long now) {
+    /** Publishes a finished comparison, and returns what this node should start next. */
+    public synchronized Due advance(PeerStatus status, long now) {
         if (standing.isStarting()) {
             advanceStartCheck(status, now);
         }
@@ -251,19 +322,50 @@ public final class ReplicaControl {
             }
             // A node that hangs must not hide a difference between the others. Their scans take about as long as this
             // node's.
-            long waitNanos = Math.max(10 * SILENCE_NANOS, current.isFull() ? 3 * schedule.hashNanos() : 0);
+            long waitNanos = Math.max(10 * SILENCE_NANOS, current.isFull() ? 3 * hashNanos : 0);
             if (awaited.isEmpty() || (now - beganNanos >= waitNanos && current.hasReported(self))) {
                 publish(status.members());
+                if (current.isFull() && isComplete(status)) {
+                    scans.onComplete();
+                }
             }
         }
         PeerMembers members = status.members();
         boolean alone = members.voters().size() + members.observers().size() < 2 && !isSuspended();
-        boolean due = schedule.isDue(now, List.copyOf(members.voters()).indexOf(self))
-                || (standing == Standing.DISPUTED && schedule.isRetryDue(now));
-        if (due || !status.ready()) {
+        int rank = List.copyOf(members.voters()).indexOf(self);
+        Due due = due(now, rank, members);
+        if (due != Due.NOTHING || !status.ready()) {
             schedule.postpone(now);
         }
-        return due && status.ready() && !alone && standing != Standing.UNCHECKED;
+        if (!status.ready() || alone || standing == Standing.UNCHECKED) {
+            return Due.NOTHING;
+        }
+        if (scanned && probes.poll(now, rank)) {
+            effects.propose(new Probe());
+        }
+        return due;
+    }
+
+    /** A marked node may need the say of every voter. */
+    private boolean isComplete(PeerStatus status) {
+        Set<PeerId> needed = new TreeSet<>(status.members().voters());
+        if (!mark.otherRows()) {
+            needed.retainAll(connected(status));
+        }
+        return current.hasAllDigests(self) && needed.stream().allMatch(current::hasAllDigests);
+    }
+
+    private Due due(long now, int rank, PeerMembers members) {
+        if (current.isFull() && (effects.isHashing() || (unpublished && current.hasReported(self)))) {
+            return Due.NOTHING;
+        } else if ((rank >= 0 || mark.otherRows())
+                && scans.isDue(now)
+                && schedule.isQuiet(now, rank >= 0 ? rank : members.voters().size())) {
+            return Due.ROUTINE_SCAN;
+        }
+        return schedule.isDue(now, rank) || (standing == Standing.DISPUTED && schedule.isRetryDue(now))
+                ? Due.COMPARISON
+                : Due.NOTHING;
     }
 
     /** Publishes the comparison without the nodes that are still hashing, if a majority of the voters has finished. */
@@ -280,7 +382,7 @@ public final class ReplicaControl {
             return;
         }
         Comparison joined = phase == Phase.COMPARING ? current : null;
-        Standing next = start.decide(standing, joined, status);
+        Standing next = start.decide(standing, mark.standing() == Standing.DISPUTED, joined, status);
         if (next != standing) {
             if (joined == null || !joined.hasHashed(self)) {
                 schedule.onDoubt();
@@ -306,13 +408,20 @@ public final class ReplicaControl {
                 && current.lacksDatabase(self)) {
             return; // The voters may know of different rows from a scan that this observer has not seen.
         }
+        if (result.differences().isEmpty()
+                && (current.wasGivenUp()
+                        || (latest == null
+                                && current.lacksScanAtStart()
+                                && members.voters().contains(self)))) {
+            return; // The scan that follows shows whether the rows agree.
+        }
         if (latest != null
-                && current.rowDifferences().containsAll(result.differences())
+                && current.earlierRows().containsAll(result.differences())
                 && latest.differences().stream().anyMatch(earlier -> current.omits(earlier, members.observers()))) {
             return;
         }
         effects.compared(latest, result);
-        if (current.isFull()) {
+        if (current.isFull() && !current.routine) {
             verdicts = current.verdicts();
             objections.clear();
             verdicts.keySet().forEach(node -> objections.put(node, current.objectionTo(node)));
@@ -332,7 +441,7 @@ public final class ReplicaControl {
 
     /** Returns whether the rows of this node's database are known to differ from those of a majority (rule C12). */
     public boolean hasOtherRows() {
-        return otherRows;
+        return mark.otherRows();
     }
 
     public synchronized Standing standing() {
@@ -371,9 +480,9 @@ public final class ReplicaControl {
         return latestFull != null && latestFull.position().isAfter(position) ? latestFull : null;
     }
 
-    /** Returns whether the current comparison is not a full one, and began after the position. */
+    /** Returns whether the current comparison is partial or may be given up, and began after the position. */
     public synchronized boolean isPartlyComparedAfter(Zxid position) {
-        return !current.isFull() && current.position.isAfter(position);
+        return (!current.isFull() || current.routine) && current.position.isAfter(position);
     }
 
     /** Returns the nodes that have prepared for the current comparison, but have not reported yet. */

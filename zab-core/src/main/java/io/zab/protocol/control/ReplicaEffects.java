@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@link ReplicaControl} asks of its driver. It holds its monitor, so the driver must do slow work after the input. */
 public interface ReplicaEffects {
-    /** Postpones snapshots, and proposes a {@link CheckRecord.Prepared}. */
+    /** Gives up a routine scan, postpones snapshots, and proposes a {@link CheckRecord.Prepared}. */
     void prepare(Zxid position, boolean atStart);
 
     /**
@@ -23,10 +23,14 @@ public interface ReplicaEffects {
     /** Reports that a new process now serves or is disputed. Any thread. */
     void startCheckEnded();
 
-    /** Takes this node out of service, also after a restart. */
-    void suspend(ReplicaComparison evidence);
+    /** Stores the mark for the next process, and applies {@link ReplicaControl#standing}. */
+    void storeMark(ReplicaMark before, ReplicaMark mark, String evidence);
 
-    void resume(ReplicaComparison evidence);
+    /** Returns whether the hashing of a {@link #report} has yet to end. Any thread. */
+    boolean isHashing();
+
+    /** See {@link io.zab.ScannedState#replicaWritesHash}. */
+    long writesHash();
 
     /** Stores, by mount id, the last position at which all voters agreed. */
     void storeAgreements(Map<Integer, Zxid> agreements);

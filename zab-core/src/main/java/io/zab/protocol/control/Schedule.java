@@ -66,8 +66,9 @@ final class Schedule {
         hashNanos = atStart ? Math.max(hashNanos, nanos) : nanos;
     }
 
-    long hashNanos() {
-        return hashNanos;
+    /** Returns whether this node may start a scan, because no other node has just begun a comparison. */
+    boolean isQuiet(long now, int rank) {
+        return now - activeAt >= (2 + rank) * SECOND;
     }
 
     /** Returns whether a disputed node compares again. A missing voter may have reconnected without a restart. */

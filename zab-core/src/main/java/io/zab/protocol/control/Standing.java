@@ -5,7 +5,7 @@ public enum Standing {
     SERVING,
     /** The process has not compared its state yet. It is not ready, and its requests wait. */
     UNCHECKED,
-    /** A serving voter has contradicted the new process, and no majority has decided. A restart forgets this. */
+    /** A serving voter has contradicted the new process, and no majority has decided. Only for a database does this outlast a restart. */
     DISPUTED,
     /** A majority has contradicted the state. This outlasts a restart. */
     SUSPENDED;

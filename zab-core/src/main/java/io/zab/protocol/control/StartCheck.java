@@ -79,15 +79,15 @@ final class StartCheck {
         lastStepAt = waited;
     }
 
-    /** Returns the next standing. The comparison is null unless this process takes part in it. */
-    Standing decide(Standing standing, @Nullable Comparison current, PeerStatus status) {
+    /** Returns the next standing. The comparison is null unless this process takes part in it. A marked database does not serve. */
+    Standing decide(Standing standing, boolean marked, @Nullable Comparison current, PeerStatus status) {
         if (status.members().voters().stream().allMatch(self::equals)) {
             return Standing.SERVING;
         }
         if (current != null) {
             Verdict own = current.verdict(self);
             boolean complete = awaited(status).stream().allMatch(current::hasHashed);
-            if (own.endsSuspension() || (complete && !own.isContradicted())) {
+            if (!marked && (own.endsSuspension() || (complete && !own.isContradicted()))) {
                 return Standing.SERVING;
             }
             contradicted |= own.isContradicted();
@@ -98,7 +98,7 @@ final class StartCheck {
         if (waited < WAIT_MAX) {
             return standing;
         }
-        return contradicted ? Standing.DISPUTED : Standing.SERVING;
+        return contradicted || marked ? Standing.DISPUTED : Standing.SERVING;
     }
 
     /** Returns this node and the connected voters. One that still replays or runs an older version may never reply. */

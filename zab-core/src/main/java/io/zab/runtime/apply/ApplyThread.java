@@ -56,7 +56,7 @@ public final class ApplyThread implements Runnable {
         /** The state machines are still empty. */
         default void onStart() {}
 
-        default void onTransaction(int bytes) {}
+        default void onTransaction(int mount, int bytes) {}
 
         default void onRecord(PeerId peer, CheckRecord record) {}
 
@@ -343,7 +343,7 @@ public final class ApplyThread implements Runnable {
             Object result = runner.apply(mount, transaction);
             progress.onTransaction(mount, System.nanoTime() - startedNanos);
             progress.onPosition(transaction.zxid());
-            checks.onTransaction(transaction.payload().limit());
+            checks.onTransaction(mount, transaction.payload().limit());
             observer.accept(transaction, mount);
             return result;
         }

@@ -18,7 +18,7 @@ public final class ExportHealth {
     private static final int DOUBLINGS_MAX = 5;
     private static final String OTHER_ROWS =
             "this node's rows differed from those of a majority in a scan, so it sends a full copy"
-                    + " only if no other voter can. Repair it, or compare the replicas again";
+                    + " only if no other voter can. Repair it, or finish the rollout";
 
     private final ViewJobs jobs;
     private final NodeStore files;

@@ -49,6 +49,9 @@ public final class ViewJobs {
         /** The mounts of a trial. Any other job counts as holding all. */
         final List<Integer> tried = new ArrayList<>();
 
+        /** Whether {@link #cancelRoutine} ends it. */
+        public boolean routine;
+
         private final Kind kind;
         private @Nullable Thread thread;
 
@@ -110,10 +113,18 @@ public final class ViewJobs {
                 .anyMatch(job -> job.kind != Kind.TRIAL || job.tried.stream().anyMatch(mounts));
     }
 
+    /** Makes a routine scan give way. Apply thread. */
+    public void cancelRoutine() {
+        running.stream().filter(job -> job.routine).forEach(job -> job.views.cancel());
+    }
+
     @Nullable
     Kind blockerOf(Kind wanted) {
+        if (wanted == Kind.EXPORT) {
+            cancelRoutine();
+        }
         Job job = running.peek();
-        if (job != null && job.thread != null && wanted != Kind.TRIAL) {
+        if (job != null && job.thread != null && wanted != Kind.TRIAL && !job.routine) {
             RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();
             if (System.nanoTime() - startedNanos >= LONG_NANOS) {
                 startedNanos = System.nanoTime();

@@ -60,10 +60,18 @@ public final class CheckRequests {
 
     /** Starts a comparison if one is due. Protocol thread. */
     public void advance(PeerStatus status, long now) {
-        if (checks.advance(status, now) && (automatic == null || automatic.isDone())) {
+        ReplicaControl.Due due = checks.advance(status, now);
+        if (due != ReplicaControl.Due.NOTHING && (automatic == null || automatic.isDone())) {
             long until = Nanos.until(AUTOMATIC_DEADLINE);
-            FutureTask<Zxid> task = new FutureTask<>(() -> beginComparison(
-                    checks.needsConfirmation(), false, checks.standing() == Standing.DISPUTED, List.of(), until));
+            FutureTask<Zxid> task = new FutureTask<>(() -> due == ReplicaControl.Due.ROUTINE_SCAN
+                    ? propose(
+                            new CheckRecord.Compare(prepare(false, List.of(), until), true, false, false, true), until)
+                    : beginComparison(
+                            checks.needsConfirmation(),
+                            false,
+                            checks.standing() == Standing.DISPUTED,
+                            List.of(),
+                            until));
             if (tryStart(task)) {
                 automatic = task;
             }

@@ -2,6 +2,7 @@ package io.zab.runtime.compare;
 
 import io.zab.DatabaseFiles;
 import io.zab.OnDiskState;
+import io.zab.ScannedState;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
 import io.zab.Zxid;
@@ -106,7 +107,7 @@ final class Digester {
                     : out -> {};
             MountVersion mount = machine.mount();
             Contents contents = mount.id() == context.machines().database().mount() && !FILES.equals(second)
-                    ? Contents.ROWS
+                    ? machine.state() instanceof ScannedState && digest.version() > 0 ? Contents.SCANNED : Contents.ROWS
                     : Contents.UNORDERED;
             long code = emptyHashes.getOrDefault(mount.id(), 0L) + mount.version();
             Zxid agreedAt = agreed.apply(mount.id());

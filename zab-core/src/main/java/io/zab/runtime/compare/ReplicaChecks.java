@@ -4,6 +4,7 @@ import io.zab.DataDirectoryException;
 import io.zab.OnDiskState;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
+import io.zab.ScannedState;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.control.CheckRecord;
@@ -12,12 +13,15 @@ import io.zab.protocol.control.CheckRecord.Prepared;
 import io.zab.protocol.control.CheckRecord.Repair;
 import io.zab.protocol.control.CheckRecord.Repaired;
 import io.zab.protocol.control.CheckRecord.Reported;
+import io.zab.protocol.control.MountVersion;
 import io.zab.protocol.control.ReplicaControl;
 import io.zab.protocol.control.ReplicaEffects;
+import io.zab.protocol.control.ReplicaMark;
 import io.zab.protocol.control.Standing;
 import io.zab.protocol.ondisk.ApplyControl.Kind;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.apply.ViewJobs;
+import io.zab.runtime.mount.MountTable;
 import io.zab.runtime.status.NodeScope;
 import io.zab.storage.RepairFiles;
 import java.io.IOException;
@@ -25,6 +29,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +49,10 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     private final List<Received> inBatch = new ArrayList<>();
     private final BooleanSupplier registered;
 
+    private final int databaseMount;
+    private final @Nullable ScannedState scanned;
+    private volatile boolean hashing;
+    private boolean databaseWritten;
     private boolean hasData;
     private long transactions;
     private long bytes;
@@ -71,10 +81,19 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         this.registered = registered;
         this.everyTransactions = everyTransactions;
         this.everyBytes = everyBytes;
+        this.databaseMount = context.machines().database().mount();
+        this.scanned = context.machines().machines(false).stream()
+                .map(MountTable.Machine::state)
+                .filter(ScannedState.class::isInstance)
+                .map(ScannedState.class::cast)
+                .findAny()
+                .orElse(null);
         try {
             control = new ReplicaControl(
                     context.self(),
-                    context.disk().exists(RepairFiles.MARKER),
+                    readMark(),
+                    databaseMount,
+                    scanned != null,
                     RepairFiles.readAgreements(context.disk()),
                     standings,
                     this,
@@ -82,8 +101,15 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         } catch (IOException e) {
             throw new DataDirectoryException(context.disk().describe() + " cannot be read: " + e, e);
         }
-        control.databaseOpened(context.machines().database().hasOtherRows());
         publishService();
+    }
+
+    private ReplicaMark readMark() throws IOException {
+        Standing standing = Standing.SERVING;
+        if (context.disk().exists(RepairFiles.MARKER)) {
+            standing = RepairFiles.isDisputed(context.disk()) ? Standing.DISPUTED : Standing.SUSPENDED;
+        }
+        return new ReplicaMark(standing, context.machines().database().hasOtherRows());
     }
 
     ReplicaControl control() {
@@ -101,7 +127,8 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     @Override
-    public void onTransaction(int size) {
+    public void onTransaction(int mount, int size) {
+        databaseWritten |= mount == databaseMount || mount == MountVersion.ACTIVATION_MOUNT;
         hasData = true;
         transactions++;
         bytes += size;
@@ -110,6 +137,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     @Override
     public void onRecord(PeerId peer, CheckRecord record) {
         if (record instanceof CheckRecord.TakeSnapshot) {
+            context.views().jobs.cancelRoutine();
             context.views().control.request();
         } else {
             inBatch.add(new Received(peer, record));
@@ -124,8 +152,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     @Override
     public void onRestore() {
         hasData = true;
-        control.restored();
-        control.databaseOpened(context.machines().database().hasOtherRows());
+        control.restored(context.machines().database().hasOtherRows());
         checkCaughtUp();
     }
 
@@ -146,21 +173,26 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             control.snapshotIntervalPassed();
         }
         replaced = false;
-        boolean hadOtherRows = control.hasOtherRows();
+        if (databaseWritten) {
+            databaseWritten = false;
+            control.databaseWritten();
+        }
         for (Received each : inBatch) {
             if (!(replaced && each.record instanceof Repair)) {
                 control.applied(each.from, each.record, position, members(), System.nanoTime());
             }
-            while (!deferred.isEmpty()) {
-                deferred.remove().run();
-            }
+            runDeferred();
         }
         inBatch.clear();
-        if (hadOtherRows != control.hasOtherRows()) {
-            context.machines().database().markOtherRows(control.hasOtherRows());
-        }
+
         checkCaughtUp();
         return replaced;
+    }
+
+    private void runDeferred() {
+        while (!deferred.isEmpty()) {
+            deferred.remove().run();
+        }
     }
 
     private PeerMembers members() {
@@ -171,6 +203,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
 
     @Override
     public void prepare(Zxid position, boolean atStart) {
+        context.views().jobs.cancelRoutine();
         context.views().control.postpone(2 * ReplicaControl.SILENCE_NANOS, System.nanoTime());
         context.send(new Prepared(position, digester.isBusy(atStart)));
     }
@@ -184,7 +217,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         long began = System.nanoTime();
         context.views().control.postpone(0, began);
         if (digester.isBusy(compare.atStart())) {
-            if (compare.confirming() && !compare.atStart()) {
+            if (compare.confirming() && !compare.atStart() && !compare.routine()) {
                 scope.log()
                         .warn(
                                 "this node is unchecked at " + position
@@ -195,14 +228,31 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
             context.send(new Reported(position, -1, control.standing()));
             return;
         }
-        List<Runnable> tasks = new ArrayList<>();
+        AtomicInteger digests = new AtomicInteger();
         Function<ViewJobs.Job, List<Runnable>> capture = job -> {
-            tasks.addAll(digester.capture(position, compare, control::votersAgreedAt, job));
-            return List.of(() -> tasks.forEach(Runnable::run), () -> control.hashed(System.nanoTime() - began));
+            job.routine = compare.routine();
+            List<Runnable> tasks = digester.capture(position, compare, control::votersAgreedAt, job);
+            return List.of(() -> {
+                tasks.forEach(Runnable::run);
+                digests.set(job.isCancelled() ? -1 : tasks.size());
+                control.hashed(System.nanoTime() - began, compare.routine());
+            });
         };
-        context.views()
-                .jobs
-                .start(Kind.DIGEST, capture, () -> context.send(new Reported(position, tasks.size(), standing)));
+        hashing = true;
+        context.views().jobs.start(Kind.DIGEST, capture, () -> {
+            hashing = false;
+            context.send(new Reported(position, digests.get(), standing));
+        });
+    }
+
+    @Override
+    public boolean isHashing() {
+        return hashing;
+    }
+
+    @Override
+    public long writesHash() {
+        return Objects.requireNonNull(scanned).replicaWritesHash();
     }
 
     @Override
@@ -236,22 +286,26 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     }
 
     @Override
-    public void suspend(ReplicaComparison evidence) {
+    public void storeMark(ReplicaMark before, ReplicaMark mark, String evidence) {
         publishService();
         deferred.add(() -> {
-            scope.log()
-                    .fatal("stopped serving: " + evidence + "; " + scope.board().suspendedReason(), null);
-            storeMarker(evidence.toString());
-            context.machines().database().dropExport();
-        });
-    }
-
-    @Override
-    public void resume(ReplicaComparison evidence) {
-        publishService();
-        deferred.add(() -> {
-            scope.log().info("serving again: " + evidence);
-            storeMarker("");
+            if (mark.otherRows() != before.otherRows()) {
+                context.machines().database().markOtherRows(mark.otherRows());
+            }
+            if (mark.standing() == before.standing()) {
+                return;
+            }
+            storeMarker(mark.standing(), evidence);
+            if (mark.standing() == Standing.SUSPENDED) {
+                scope.log()
+                        .fatal(
+                                "stopped serving: " + evidence + "; "
+                                        + scope.board().suspendedReason(),
+                                null);
+                context.machines().database().dropExport();
+            } else if (before.standing() == Standing.SUSPENDED) {
+                scope.log().info("serving again: " + evidence);
+            }
         });
     }
 
@@ -271,7 +325,7 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         String error = repair.receive(request);
         if (error.isEmpty()) {
             control.repaired();
-            storeMarker("");
+            runDeferred();
             onRestore();
         }
         source = null;
@@ -301,13 +355,13 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
         };
     }
 
-    private void storeMarker(String reason) {
+    private void storeMarker(Standing standing, String reason) {
         if (!context.files().users().enter()) {
             return;
         }
         try {
-            if (control.isSuspended()) {
-                RepairFiles.mark(context.disk(), reason);
+            if (standing.isOutOfService()) {
+                RepairFiles.mark(context.disk(), (standing == Standing.DISPUTED ? RepairFiles.DISPUTED : "") + reason);
             } else {
                 RepairFiles.unmark(context.disk());
             }
@@ -327,7 +381,11 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
                 scope.log().info("replicas compared: " + result);
             }
         } else if (before == null || !before.differences().equals(result.differences())) {
-            scope.log().warn("replicas differ: " + result + advise(result), null);
+            scope.log()
+                    .warn(
+                            "replicas differ: " + result + advise(result)
+                                    + (scanned == null ? "" : ". " + scanned.replicaAdvice()),
+                            null);
         }
     }
 

@@ -95,7 +95,7 @@ public final class OpenViews {
             this.onCancel = onCancel;
         }
 
-        private void cancel() {
+        public void cancel() {
             cancelled = true;
             onCancel.run();
         }

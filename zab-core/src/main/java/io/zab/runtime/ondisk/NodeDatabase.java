@@ -12,6 +12,7 @@ import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.support.FatalErrorHandler;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Exports;
+import io.zab.storage.disk.FileDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -166,6 +167,9 @@ public final class NodeDatabase implements MountedDatabase {
         try {
             if (differ) {
                 Files.write(marker, new byte[0]);
+                try (FileDisk disk = new FileDisk(opened.folders.root())) {
+                    disk.syncDirectory("");
+                }
             } else {
                 Files.deleteIfExists(marker);
             }

@@ -139,10 +139,10 @@ class ComparisonTest {
     }
 
     @Test
-    void observerWithoutTheDatabaseIsUnchecked() {
+    void observerWithoutTheDatabaseIsChecked() {
         rows(0, 0, 0);
         comparison.add(PeerId.of(4), new Reported(comparison.position, 0, Standing.SERVING));
-        assertThat(comparison.result(Set.of()).unchecked()).containsExactly(PeerId.of(4));
+        assertThat(comparison.result(Set.of()).checked()).contains(PeerId.of(4));
     }
 
     @Test
@@ -289,7 +289,7 @@ class ComparisonTest {
         var members = new PeerMembers(new TreeSet<>(VOTERS), new TreeSet<>(), new TreeSet<>(Set.of(self)), 1);
         var ignored = (ReplicaEffects) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ReplicaEffects.class}, (proxy, method, args) -> null);
-        var control = new ReplicaControl(self, false, Map.of(), node -> null, ignored, 0);
+        var control = new ReplicaControl(self, ReplicaMark.NONE, 0, false, Map.of(), node -> null, ignored, 0);
         Zxid at = Zxid.of(1, 1);
         control.caughtUp(true, members);
         control.applied(self, new CheckRecord.Compare(Zxid.NONE, scan, false, false), at, members, 0);

@@ -7,6 +7,7 @@ import io.zab.VoterChange;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks rules C1 to C6 and C8 under generated rollouts. {@code -Dzab.control.seeds=FIRST..LAST} selects other seeds. */
@@ -20,8 +21,16 @@ class ControlRunsTest {
 
     @Test
     void rulesHoldWhileRestartsChangeMountsVersionsAndLists() {
-        String[] seeds = System.getProperty("zab.control.seeds", "1..40").split("\\.\\.", 2);
+        String[] seeds = System.getProperty("zab.control.seeds", "1..10").split("\\.\\.", 2);
         for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[1]); seed++) {
+            run(seed);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void rulesHoldForFurtherSeeds() {
+        for (long seed = 11; seed <= 40; seed++) {
             run(seed);
         }
     }

@@ -35,7 +35,7 @@ class LongScanTest {
 
         replica(1).compare(true);
         run(35);
-        control.hashed(Duration.ofSeconds(35).toNanos());
+        control.hashed(Duration.ofSeconds(35).toNanos(), false);
         first.forEach(Runnable::run);
         run(10);
         assertThat(control.fullResultAfter(Zxid.NONE)).isNull();

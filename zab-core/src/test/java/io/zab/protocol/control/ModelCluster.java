@@ -46,6 +46,7 @@ final class ModelCluster {
 
     boolean founded;
     boolean finishing;
+    CheckRecord.Contents contents = CheckRecord.Contents.UNSTATED;
     boolean faulty = true;
     long now;
     private long lastLink;

@@ -36,7 +36,14 @@ final class ModelNode extends IgnoredEffects implements MachineView {
         ListHistory.@Nullable Stored history;
         SortedSet<PeerId> listed = ModelCluster.ALL;
         Set<PeerId> voters = Set.of();
-        boolean suspended;
+        ReplicaMark mark = ReplicaMark.NONE;
+
+        /** Changes the rows, but not the digest. */
+        int otherRows;
+
+        /** Changes the digest, but not the rows. */
+        int otherChecksum;
+
         boolean corrupt;
 
         /** The voters when the list was last edited, until the node sees others. */

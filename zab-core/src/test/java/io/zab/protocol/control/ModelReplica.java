@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a {@link ModelNode}, which is either correct or corrupt. It drives {@link ReplicaControl}, and checks rule C4. */
+/** The state of a {@link ModelNode}, which may be corrupt or have other rows. It drives {@link ReplicaControl}, and checks rule C4. */
 final class ModelReplica implements ReplicaEffects {
     final ReplicaControl control;
     private final ModelCluster cluster;
@@ -28,14 +28,23 @@ final class ModelReplica implements ReplicaEffects {
     int hashes;
     private boolean preparing;
     private boolean confirming;
+    private boolean routine;
+    int fullScans;
 
     ModelReplica(ModelCluster cluster, ModelNode node) {
         this.cluster = cluster;
         this.node = node;
         directory = cluster.directory(node.id);
-        digestOffset = cluster.fault(20) ? 1 : 0;
-        control =
-                new ReplicaControl(node.id, directory.suspended, Map.of(), node.control::standingOf, this, cluster.now);
+        digestOffset = cluster.fault(20) && !cluster.contents.areRows() ? 1 : 0;
+        control = new ReplicaControl(
+                node.id,
+                directory.mark,
+                cluster.contents.areRows() ? 0 : -1,
+                cluster.contents == CheckRecord.Contents.SCANNED,
+                Map.of(),
+                node.control::standingOf,
+                this,
+                cluster.now);
     }
 
     boolean hasUsualDigest() {
@@ -45,6 +54,7 @@ final class ModelReplica implements ReplicaEffects {
     void compare(boolean confirms) {
         preparing = true;
         confirming = confirms;
+        routine = false;
         node.announce(new CheckRecord.Prepare(false));
     }
 
@@ -52,13 +62,15 @@ final class ModelReplica implements ReplicaEffects {
         control.applied(from, record, position, members, cluster.now);
         if (record instanceof CheckRecord.Prepared reply && from.equals(node.id) && preparing) {
             preparing = false;
-            node.announce(new CheckRecord.Compare(reply.prepare(), confirming, false, false));
+            node.announce(new CheckRecord.Compare(reply.prepare(), confirming, false, false, routine));
         }
     }
 
     void afterRound(PeerStatus status) {
-        if (control.advance(status, cluster.now)) {
-            compare(control.needsConfirmation());
+        ReplicaControl.Due due = control.advance(status, cluster.now);
+        if (due != ReplicaControl.Due.NOTHING) {
+            compare(due == ReplicaControl.Due.ROUTINE_SCAN || control.needsConfirmation());
+            routine = due == ReplicaControl.Due.ROUTINE_SCAN;
         }
     }
 
@@ -74,9 +86,18 @@ final class ModelReplica implements ReplicaEffects {
             return;
         }
         hashes++;
+        fullScans += compare.confirming() ? 1 : 0;
         long state = directory.corrupt ? -position.value() : position.value();
         node.announce(new CheckRecord.Digest(
-                position, 0, "", 1, 0, state + digestOffset, compare.confirming() ? state : 0, Zxid.NONE));
+                position,
+                0,
+                "",
+                1,
+                0,
+                state + digestOffset + directory.otherChecksum,
+                compare.confirming() ? state + directory.otherRows : 0,
+                Zxid.NONE,
+                cluster.contents));
         scans.execute(() -> node.announce(new CheckRecord.Reported(position, 1, standing)));
     }
 
@@ -91,25 +112,31 @@ final class ModelReplica implements ReplicaEffects {
     }
 
     @Override
-    public void suspend(ReplicaComparison evidence) {
-        cluster.trace("suspend " + node.id);
-        assertThat(directory.corrupt)
-                .as("rule C4: suspended node %s is corrupt", node.id)
-                .isTrue();
-        directory.suspended = true;
+    public void storeMark(ReplicaMark before, ReplicaMark mark, String evidence) {
+        cluster.trace("mark " + node.id + " with " + mark + " " + evidence);
+        if (control.isSuspended() || before.standing() == Standing.SUSPENDED) {
+            assertThat(directory.corrupt)
+                    .as("rule C4: node %s is corrupt", node.id)
+                    .isEqualTo(control.isSuspended());
+        }
+        directory.mark = mark;
     }
 
     @Override
-    public void resume(ReplicaComparison evidence) {
-        assertThat(directory.corrupt).as("resumed node %s is corrupt", node.id).isFalse();
-        directory.suspended = false;
+    public boolean isHashing() {
+        return false;
+    }
+
+    @Override
+    public long writesHash() {
+        return directory.otherRows;
     }
 
     @Override
     public void receiveState(CheckRecord.Repair request, Zxid position) {
         cluster.trace("repair " + node.id);
         directory.corrupt = cluster.directory(request.source()).corrupt;
-        directory.suspended = false;
+
         control.repaired();
         node.announce(new CheckRecord.Repaired(position, ""));
     }

@@ -1,5 +1,6 @@
 package io.zab.testkit.cluster;
 
+import io.zab.ScannedState;
 import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -9,6 +10,7 @@ import io.zab.testkit.internal.Databases;
 import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.internal.Replica;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,16 +59,58 @@ final class ReplicaChecks {
         }
     }
 
-    private static void assertAgree(NodeState first, NodeState second) {
+    private void assertAgree(NodeState first, NodeState second) {
         first.states().forEach((name, one) -> {
             CapturedState other = second.states().get(name);
-            String difference = other == null || one.hasSameDigest(other) ? null : one.difference(other);
+            if (other == null) {
+                return;
+            }
+            String difference = one.contentsDifference(other);
+            ScannedState scanned = scannedState(first.id(), name);
+            if (scanned != null && difference != null) {
+                difference = firstOtherRow(first.id(), second.id(), name) + ". " + scanned.replicaAdvice();
+            } else if (scanned == null && difference == null && !one.hasSameDigest(other)) {
+                difference = one.difference(other);
+            }
             if (difference != null) {
                 throw new AssertionError(
                         "Nodes " + first.id() + " and " + second.id() + " disagree on " + name + " at " + first.zxid()
                                 + ": " + difference + ". apply must depend only on the state and the transaction");
             }
         });
+    }
+
+    private @Nullable ScannedState scannedState(int node, String name) {
+        for (Replica replica : Replica.allOf(nodes.incarnation(node).builder())) {
+            if (replica.name().equals(name) && replica.machine() instanceof ScannedState state) {
+                return state;
+            }
+        }
+        return null;
+    }
+
+    private String firstOtherRow(int first, int second, String name) {
+        String[] one = rowsOf(first, name);
+        String[] other = rowsOf(second, name);
+        int at = Arrays.mismatch(one, other);
+        return at < 0
+                ? "the rows differ"
+                : "node " + first + " has " + one[at] + ", but node " + second + " has " + other[at];
+    }
+
+    private String[] rowsOf(int node, String name) {
+        ScannedState state = scannedState(node, name);
+        return nodes.incarnation(node)
+                .node()
+                .readLocal(() -> {
+                    List<String> rows = new ArrayList<>();
+                    if (state != null) {
+                        state.replicaRows(rows::add);
+                    }
+                    rows.add("no further row");
+                    return rows.toArray(String[]::new);
+                })
+                .join();
     }
 
     void assertSurviveRestore() {

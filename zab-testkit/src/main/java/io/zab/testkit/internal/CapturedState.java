@@ -22,6 +22,9 @@ public final class CapturedState {
     /** The snapshot, or the contents that a database has chosen in its place. */
     private final byte[] snapshot;
 
+    /** Whether {@link #snapshot} is from {@link OnDiskState#replicaContents}, which must write equal bytes for equal rows. */
+    private final boolean hasContents;
+
     private final int digestVersion;
 
     /** Null if the state machine has opted out. */
@@ -41,6 +44,7 @@ public final class CapturedState {
         restorable = Bytes.written(replica.snapshot().get());
         byte[] written = contentsOf(replica, restorable);
         snapshot = written;
+        hasContents = written != restorable;
         Class<?> type = replica.machine().getClass();
         onReordered = other -> warning.report(type, written, other);
         StateDigest chosen = replica.machine().replicaDigest();
@@ -57,6 +61,7 @@ public final class CapturedState {
     public CapturedState(byte[] digest) {
         this.snapshot = new byte[0];
         this.restorable = snapshot;
+        this.hasContents = false;
         this.digestVersion = 0;
         this.digest = digest;
         this.fields = null;
@@ -81,6 +86,16 @@ public final class CapturedState {
 
     public boolean hasSameDigest(CapturedState other) {
         return Arrays.equals(digest, other.digest);
+    }
+
+    /** Describes how the contents of two databases differ. Returns null if they are equal, or cannot be compared. */
+    public @Nullable String contentsDifference(CapturedState other) {
+        return hasContents
+                        && other.hasContents
+                        && digestVersion == other.digestVersion
+                        && !Arrays.equals(snapshot, other.snapshot)
+                ? "the rows differ: " + Bytes.difference(snapshot, other.snapshot)
+                : null;
     }
 
     /** Returns whether the author may have excluded a field from the replicated state. */

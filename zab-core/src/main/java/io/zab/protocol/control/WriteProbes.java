@@ -1,0 +1,56 @@
+package io.zab.protocol.control;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.protocol.control.CheckRecord.Probed;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Notices without a scan that another node has written other values. Each node sums a hash of its writes from wherever it began,
+ * so the distance between two sums stays the same while both write the same. A lost reply only delays the result. Not thread-safe.
+ */
+final class WriteProbes {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    /** Observers may come and go under new ids. Forgetting all costs one scan. */
+    private static final int NODES_MAX = 1024;
+
+    private final Map<PeerId, Long> distances = new TreeMap<>();
+    private Probed own = new Probed(Zxid.NONE, 0);
+    private boolean written;
+    private long probedAt;
+
+    WriteProbes(long now) {
+        probedAt = now;
+    }
+
+    void onWrite() {
+        written = true;
+    }
+
+    /** Returns whether to propose a probe now. The rank staggers the voters. */
+    boolean poll(long now, int rank) {
+        boolean due = written && rank >= 0 && now - probedAt >= (10 + rank) * SECOND;
+        probedAt = due ? now : probedAt;
+        return due;
+    }
+
+    void onProbe(Probed reply, long now) {
+        own = reply;
+        written = false;
+        probedAt = now;
+        if (distances.size() > NODES_MAX) {
+            distances.clear();
+        }
+    }
+
+    /** Returns whether the node has written something else, or has opened its database again. */
+    boolean differs(PeerId node, Probed reply) {
+        long distance = reply.writesHash() - own.writesHash();
+        return reply.position().equals(own.position())
+                && Objects.requireNonNullElse(distances.put(node, distance), 0L) != distance;
+    }
+}
