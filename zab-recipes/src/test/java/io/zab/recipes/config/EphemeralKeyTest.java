@@ -169,8 +169,20 @@ class EphemeralKeyTest {
         cluster.run();
 
         assertThat(withoutSession.registered()).isCancelled();
-        assertThat(proposed.registered()).isCancelled();
+        assertThat(cluster.await(proposed.registered())).isPositive();
         assertThat(watcher.calls).containsExactly("b:->2", "b:2>-");
+    }
+
+    @Test
+    void closedRegistrationIsCancelledIfItsWriteFails() {
+        register(owner, "a", "1");
+        cluster.node(2).connected = false;
+        Registration registration = owner.register("b", bytes("2"));
+
+        registration.close();
+        cluster.advanceUntil(registration.registered());
+
+        assertThat(registration.registered()).isCancelled();
     }
 
     @Test

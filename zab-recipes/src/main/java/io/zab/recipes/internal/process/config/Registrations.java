@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +76,9 @@ final class Registrations implements StateListener {
 
         private boolean proposed;
         private boolean writing;
+        private boolean inFlight;
         private boolean warned;
+        private @Nullable Throwable endedBecause;
 
         Key(long id, String key, byte[] value) {
             this.id = id;
@@ -105,13 +108,19 @@ final class Registrations implements StateListener {
             }
             proposed = true;
             ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
-            return process.tryPropose(Records.encode(command), (result, failure) -> {
+            inFlight = true;
+            boolean accepted = process.tryPropose(Records.encode(command), (result, failure) -> {
+                inFlight = false;
                 if (result instanceof Long revision) {
                     onWritten(session, revision);
+                } else if (endedBecause != null) {
+                    registered.fail(endedBecause);
                 } else {
                     retry(result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure));
                 }
             });
+            inFlight &= accepted;
+            return accepted;
         }
 
         private void onWritten(long session, long revision) {
@@ -145,7 +154,11 @@ final class Registrations implements StateListener {
                 return;
             }
             byKey.computeIfPresent(key, (any, open) -> open.remove(this) && open.isEmpty() ? null : open);
-            registered.fail(why);
+            endedBecause = why;
+            // A write in flight decides the result, because a watcher may have seen its key already.
+            if (!inFlight) {
+                registered.fail(why);
+            }
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
                 process.outbox()
