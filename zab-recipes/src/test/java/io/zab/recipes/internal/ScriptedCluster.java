@@ -115,6 +115,8 @@ public final class ScriptedCluster {
         public int connectionsMax = Integer.MAX_VALUE;
         public int collections;
         public String notReadyReason;
+        /** If set, its client's next blocking wait ends after this time, in which nothing runs. */
+        public Duration pauseInNextWait;
 
         private final int id;
         private final Deque<Request> proposals = new ArrayDeque<>();
@@ -147,7 +149,10 @@ public final class ScriptedCluster {
 
         @Override
         public void await(CountDownLatch latch, long nanos) {
-            if (!running) {
+            if (pauseInNextWait != null) {
+                jump(pauseInNextWait);
+                pauseInNextWait = null;
+            } else if (!running) {
                 run();
             }
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** A client's last answers, for the methods that return no future; see {@link Mirror#recent}. */
 final class RecentAnswers {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SLICE_NANOS = WAIT_NANOS / 10;
     private static final int QUERIES_MAX = 32_768;
 
     private static final class Known {
@@ -66,7 +67,12 @@ final class RecentAnswers {
 
     private void await(Lookup lookup) {
         if (lookup.answered().getCount() > 0 && !Thread.holdsLock(host.process())) {
-            host.platform.await(lookup.answered(), lookup.waitNanos());
+            // A pause of this process uses up only one slice.
+            long left = lookup.waitNanos();
+            do {
+                host.platform.await(lookup.answered(), Math.min(left, SLICE_NANOS));
+                left -= SLICE_NANOS;
+            } while (left > 0 && lookup.answered().getCount() > 0);
         }
     }
 
@@ -81,12 +87,12 @@ final class RecentAnswers {
         }
         long now = host.process().scheduler().now();
         if (known.answered.getCount() == 0 && known.answeredAt + ageMax.toNanos() <= now) {
-            known.askedAt = now;
+            known.askedAt = host.uplink.runningNanos();
             known.answered = new CountDownLatch(1);
             host.mirror.fetch(query, (result, failure) -> {
                 if (result instanceof Answer answer) {
                     known.answer = answer;
-                    lastAnswerAt = host.process().scheduler().now();
+                    lastAnswerAt = host.uplink.runningNanos();
                 }
                 known.answeredAt = host.process().scheduler().now();
                 known.answered.countDown();
@@ -96,7 +102,7 @@ final class RecentAnswers {
     }
 
     private Lookup waitingFrom(long start, Known known, CountDownLatch answered) {
-        long left = start + WAIT_NANOS - host.process().scheduler().now();
+        long left = start + WAIT_NANOS - host.uplink.runningNanos();
         return new Lookup(known, answered, host.uplink.isAnswering() ? left : 0);
     }
 }

@@ -102,6 +102,11 @@ final class Uplink implements ServerLink.Owner {
         return ticks;
     }
 
+    /** Returns the time on a coarse clock that omits the pauses of this process. */
+    long runningNanos() {
+        return ticks * tickNanos;
+    }
+
     String problem() {
         return isAnswering() ? "the server is busy" : problem;
     }

@@ -48,6 +48,14 @@ class LateAnswersTest {
     }
 
     @Test
+    void pauseOfTheProcessDoesNotEndTheWaitForAnAnswer() {
+        putZero();
+        cluster.node(2).pauseInNextWait = Duration.ofSeconds(2);
+
+        assertThat(client.zab.usedBytes()).isPositive();
+    }
+
+    @Test
     void takeInheritsTheQueuesAttemptLimit() {
         var take = inheritFrom(QueueOptions.defaults().maxAttempts(1)).take(HOUR, HOUR);
         client.wire.down().held = false;
