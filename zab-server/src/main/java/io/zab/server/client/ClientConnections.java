@@ -91,6 +91,7 @@ final class ClientConnections {
         http.setMaxConnectionsPerDestination(CONNECTIONS_PER_NODE_MAX);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
         http.setSslContextFactory(tls);
+        http.addBean(new Handshakes());
         useSystemProxy(http, scheme);
         LifeCycle.start(http);
         // The handlers of redirects and authentication would send a request again.

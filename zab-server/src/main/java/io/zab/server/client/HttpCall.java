@@ -58,6 +58,10 @@ final class HttpCall implements Response.Listener {
         } catch (ExecutionException e) {
             IOException failure = describe(e.getCause());
             // Jetty begins a request before the TLS handshake, but sends none of it until that has succeeded.
+            Throwable handshake = Handshakes.failureOf(request, failure);
+            if (handshake != null) {
+                throw new NotConnectedException(server, describe(handshake));
+            }
             throw call.begun && !(failure instanceof SSLHandshakeException)
                     ? failure
                     : new NotConnectedException(server, failure);

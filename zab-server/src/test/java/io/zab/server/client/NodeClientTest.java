@@ -22,6 +22,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,31 @@ class NodeClientTest {
         assertThatThrownBy(() -> client.delete(url, "a", DEADLINE))
                 .isInstanceOf(NotConnectedException.class)
                 .hasMessage(url + " cannot be reached: connection refused");
+    }
+
+    /** Several of Jetty's threads race to report the failure, each with another exception. */
+    @Test
+    @Tag("long")
+    void everyHttpsWriteToAPlainNodeNamesTheMistake() throws Exception {
+        KvStore store = new KvStore();
+        try (HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            server.serve(StoreRoutes.of(new FakeNode(store), store));
+            URI node = URI.create("https://127.0.0.1:" + server.address().getPort());
+
+            IntStream.range(0, 4000)
+                    .parallel()
+                    .forEach(i -> assertThatThrownBy(() -> client.put(node, "a", new byte[1], DEADLINE))
+                            .isInstanceOf(NotConnectedException.class)
+                            .hasMessageMatching(".*(does not serve HTTPS|connect timeout).*"));
+        }
+    }
+
+    @Test
+    void writeWhoseHandshakeTimesOutIsReportedAsUnsent() {
+        URI silent = URI.create("https://" + url.getAuthority());
+
+        assertThatThrownBy(() -> client.delete(silent, "a", Duration.ofMillis(1)))
+                .isInstanceOf(NotConnectedException.class);
     }
 
     @Test
