@@ -32,7 +32,7 @@ final class ConsumerProject {
     private static final Path ROOT = MODULE.getParent();
 
     private final Path directory;
-    private final Path repository;
+    final Path repository;
     private final String version;
     private final Path group;
 
@@ -54,9 +54,15 @@ final class ConsumerProject {
 
     /** Builds one sample, which is much faster. */
     static ConsumerProject withSample(Path directory, String name) throws Exception {
+        ConsumerProject project = withLibraries(directory);
+        ChildProcess.maven(project.target(project.copySample(name, name)).getParent(), project.repository, "package");
+        return project;
+    }
+
+    /** Only installs the libraries. */
+    static ConsumerProject withLibraries(Path directory) throws Exception {
         ConsumerProject project = new ConsumerProject(directory);
         project.install(false);
-        ChildProcess.maven(project.target(project.copySample(name, name)).getParent(), project.repository, "package");
         return project;
     }
 
@@ -221,7 +227,7 @@ final class ConsumerProject {
         return module;
     }
 
-    private static String read(Path pom, String element) throws XPathExpressionException {
+    static String read(Path pom, String element) throws XPathExpressionException {
         return XPathFactory.newInstance()
                 .newXPath()
                 .evaluate(
