@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a release's own tests of the recipes, Zab and the starter, in all tiers, against today's jars.
+# Runs a release's own tests of the recipes, Zab, SQLite and the starter, in all tiers, against today's jars.
 # The tests are compiled against their release, like an application that only replaces its jars. excluded-tests.txt
 # lists those that do not run. The logs are in target/release-tests.
 #
@@ -68,7 +68,7 @@ run_tests() {
 
 # The tests mostly wait, so the modules run side by side.
 runs=()
-for module in zab-recipes zab-embedded zab-spring-boot-starter; do
+for module in zab-recipes zab-embedded zab-sqlite zab-spring-boot-starter; do
   if [[ -d $work/$module ]]; then
     run_tests "$module" >"$logs/$module.log" 2>&1 &
     runs+=("$module:$!")

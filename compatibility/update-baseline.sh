@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
-# compatibility/names, and adds data written by that release to compatibility/{data,database,recipes,zookeeper}. Existing
+# compatibility/names, and adds data written by that release to compatibility/{data,database,recipes,sqlite,zookeeper}. Existing
 # data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
@@ -37,13 +37,18 @@ for jar in "$jars"/*.jar; do
   esac
 done
 
+sqlite=$(git show "$commit:pom.xml" | sed -n 's/.*<sqlite-jdbc.version>\(.*\)<.*/\1/p')
+mvn -B -q -N dependency:copy -Dartifact="org.xerial:sqlite-jdbc:$sqlite" -DoutputDirectory="$work"
+libraries=$jars/zab-examples.jar:$jars/zab-sqlite.jar:$work/sqlite-jdbc-$sqlite.jar
+
 # run_on_release CLASS ARGUMENT ...: runs one of the test classes below with the release's libraries.
 run_on_release() {
-  java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work/classes:$jars/zab-examples.jar" "$@"
+  java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work/classes:$libraries" "$@"
 }
-javac -J-XX:TieredStopAtLevel=1 -cp "$jars/zab-examples.jar" -d "$work/classes" \
+javac -J-XX:TieredStopAtLevel=1 -cp "$libraries" -d "$work/classes" \
   zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
   zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture,Version*Fixture}.java \
+  zab-sqlite/src/test/java/io/zab/sqlite/compatibility/SqliteFixture{,Writer}.java \
   zab-zookeeper/src/test/java/io/zab/zookeeper/compatibility/{ZkFixtureWriter,ZkFixture}.java \
   zab-examples/src/test/java/io/zab/examples/{PublicNames,compatibility/DatabaseFixture{,Writer}}.java
 
@@ -66,6 +71,7 @@ add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs
   stateless-observer suspended-node
 add_fixtures database io.zab.examples.compatibility.DatabaseFixtureWriter unclean-stop
 add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
+add_fixtures sqlite io.zab.sqlite.compatibility.SqliteFixtureWriter log-tail
 add_fixtures zookeeper io.zab.zookeeper.compatibility.ZkFixtureWriter snapshot log backup tree-file
 
 names=compatibility/names

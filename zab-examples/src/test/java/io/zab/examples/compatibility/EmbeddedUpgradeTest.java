@@ -50,6 +50,11 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
+    void upgradeFromTheSeventhReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar("0.7.0"));
+    }
+
+    @Test
     void upgradeFromTheSixthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
         features = Features.VERSION_5;
         upgradeAndVerify(BaselineRelease.exampleJar("0.6.0"));

@@ -32,6 +32,7 @@ class OlderReleasesUpgradeTest {
     private static String fourth;
     private static String fifth;
     private static String sixth;
+    private static String seventh;
 
     @BeforeAll
     static void buildReleases() throws Exception {
@@ -41,6 +42,12 @@ class OlderReleasesUpgradeTest {
         fourth = BaselineRelease.exampleJar("0.4.0").toString();
         fifth = BaselineRelease.exampleJar("0.5.0").toString();
         sixth = BaselineRelease.exampleJar("0.6.0").toString();
+        seventh = BaselineRelease.exampleJar("0.7.0").toString();
+    }
+
+    @Test
+    void upgradeFromTheSeventhReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(seventh, directory);
     }
 
     @Test
