@@ -88,8 +88,8 @@
     <!-- Huge pages save CPU time on Linux. Other systems ignore the option. .mvn/jvm.config does the same for Maven. -->
     <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
 
-    <!-- The number of JVMs that run a module's test classes. Two modules build at once; see .mvn/maven.config. -->
-    <test.forks>1</test.forks>
+    <!-- The number of JVMs that run a module's test classes. Most modules wait for another, so the second JVM finds an idle core. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencyManagement>
@@ -439,6 +439,10 @@
             <argLine>@{test.jvm.args} ${test.jit}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <!-- This saves time, but ArchUnit then knows only the names of classes that a test has not imported. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -711,7 +715,6 @@
         <groups>long</groups>
         <excludedGroups/>
         <test.jit/>
-        <test.forks>2</test.forks>
       </properties>
     </profile>
 

@@ -214,9 +214,11 @@ class ArchitectureTest {
                 RUNTIME + ".admission",
                 makeNoCallThat(
                         "starts a thread or uses an executor",
-                        access -> access.getTargetOwner().isAssignableTo(Executor.class)
+                        access -> Executor.class.isAssignableFrom(
+                                        access.getTargetOwner().reflect())
                                 || access.getTargetOwner().getName().equals(RUNTIME + ".support.Threads")
-                                || (access.getTargetOwner().isAssignableTo(Thread.class)
+                                || (Thread.class.isAssignableFrom(
+                                                access.getTargetOwner().reflect())
                                         && !Set.of("currentThread", "interrupt").contains(access.getName()))));
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class PeerListFuzzTest implements FuzzTarget {
     @ParameterizedTest
     @ValueSource(strings = {"a", "<"})
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("integration")
     void refusesAnEntryOfAMillionCharacters(String character) {
         List<String> problems = new ArrayList<>();
 

@@ -115,6 +115,7 @@ class ViewLifecycleTest {
     }
 
     @Test
+    @Tag("integration")
     void restoreCancelsSnapshotAndWaitsForItsView() {
         database.endless = true;
         var unused = follower.admin().takeSnapshot(WAIT);
@@ -130,6 +131,7 @@ class ViewLifecycleTest {
     }
 
     @Test
+    @Tag("integration")
     void backupBeginsAgainAfterRestore() {
         database.endless = true;
         CompletableFuture<Zxid> backup = follower.admin().backup(folder.resolve("backup"), WAIT);

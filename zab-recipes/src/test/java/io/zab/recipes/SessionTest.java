@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions under faults, on a scripted clock. The cited reports are of apache/curator, etcd-io/etcd and hazelcast. */
@@ -322,6 +323,7 @@ class SessionTest {
     }
 
     @Test
+    @Tag("integration")
     void sessionCannotExceedItsLimitOfClaims() {
         FencedLock lock = cluster.zab(2).lock("a");
         List<CompletableFuture<Hold>> waits = IntStream.range(0, Limits.CLAIMS_PER_SESSION)
@@ -332,6 +334,7 @@ class SessionTest {
     }
 
     @Test
+    @Tag("integration")
     void resultsDoNotPileUpBehindABlockedExecutor() {
         cluster.await(acquire(2));
         cluster.node(2).callbacksBlocked = true;

@@ -71,6 +71,7 @@ class GeneratedSqlTest {
     Path root;
 
     @Test
+    @Tag("integration")
     void resultsAndRowsEqualPlainSqlite() throws Exception {
         runSeeds(Integer.getInteger("zab.sqlite.first", 1), Integer.getInteger("zab.sqlite.seeds", 2));
     }

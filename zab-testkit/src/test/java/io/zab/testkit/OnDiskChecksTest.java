@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class OnDiskChecksTest {
 
     @ParameterizedTest
     @EnumSource(names = "CORRECT.*", mode = EnumSource.Mode.MATCH_ALL)
+    @Tag("integration")
     void correctStateMachinePassesTheSimulation(Variant variant) {
         SimulationReport report = typed(variant)
                 .checkEach(ledger -> assertThat(ledger.storedTotal()).isEqualTo(ledger.cachedTotal()))
@@ -180,6 +182,7 @@ class OnDiskChecksTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
+    @Tag("integration")
     void simulationNamesTheMistake(Variant variant, String message) {
         Simulation<?> simulation = simulation(variant);
 
@@ -242,6 +245,7 @@ class OnDiskChecksTest {
     }
 
     @Test
+    @Tag("integration")
     void simulationTakesAnUntypedStateMachine() {
         assertThat(untyped(Variant.CORRECT).run(2).transactions()).isPositive();
         assertThatThrownBy(() -> untyped(Variant.AUTO_COMMIT).run(5)).hasMessageContaining("auto-commit");

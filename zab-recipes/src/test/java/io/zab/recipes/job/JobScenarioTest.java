@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -377,6 +378,7 @@ class JobScenarioTest {
     }
 
     @Test
+    @Tag("integration")
     void tenThousandJobsThatAreDueTogetherRunOnceEachAndAtMost256AtATime() {
         job.returnsAtOnce = false;
         for (int number = 0; number < 10_000; number++) {

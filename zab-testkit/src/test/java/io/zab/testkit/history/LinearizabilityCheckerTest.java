@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -73,6 +74,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    @Tag("integration")
     void explanationShowsTheFailingResponseAmongManyConcurrentOnes() {
         ok(0, 1, put("a"), written("1:1"));
         ok(2, 3, put("b"), written("1:2"));
@@ -249,6 +251,7 @@ class LinearizabilityCheckerTest {
      */
     @Test
     @Timeout(60)
+    @Tag("integration")
     void budgetAlsoLimitsStateComparisons() {
         SequentialModel<Long, Long, Long> sums = new SequentialModel<>() {
             @Override

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class SimulationTest {
     private static final int SEEDS = 2000;
+    private static final int FIRST_SEEDS = 20;
     private static final int SHORT_CAMPAIGN_SEEDS = 200;
 
     /** If a mark is not hit in the fixed seeds, further seeds are tried in batches up to this limit. */
@@ -40,8 +41,14 @@ class SimulationTest {
     private final Queue<HealTime> healed = new ConcurrentLinkedQueue<>();
 
     @Test
+    void firstSeedsViolateNoInvariant() {
+        assertAllPass(seeds(1, FIRST_SEEDS).toList());
+    }
+
+    @Test
+    @Tag("integration")
     void shortCampaignViolatesNoInvariant() {
-        assertAllPass(seeds(1, SHORT_CAMPAIGN_SEEDS).toList());
+        assertAllPass(seeds(FIRST_SEEDS + 1, SHORT_CAMPAIGN_SEEDS).toList());
     }
 
     @Test

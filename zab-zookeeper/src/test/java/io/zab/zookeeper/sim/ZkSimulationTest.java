@@ -20,6 +20,7 @@ class ZkSimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void invariantsHoldForAFewSeeds() throws InterruptedException {
         Set<Activity> rare = Set.of(
                 Activity.IGNORED_WRITES, Activity.IGNORED_EXPIRIES, Activity.CATCH_UPS, Activity.RESTARTS_OF_ALL);
