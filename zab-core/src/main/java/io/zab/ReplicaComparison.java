@@ -52,7 +52,7 @@ public record ReplicaComparison(
                             : ", which last agreed at " + lastAgreed)
                     + (ownDigest
                             ? ""
-                            : " (their snapshots or rows differ. Look for a write outside apply, corrupt files, or unsorted output or a new format in replicaContents() or snapshot())");
+                            : " (their snapshots or rows differ. Look for an apply that is not deterministic, a write outside apply, corrupt files, or unsorted output or a new format in replicaContents() or snapshot())");
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,9 @@ final class Comparison {
     /** Like {@link #agreed}, for the scans of a database. */
     private final Map<Replica, Zxid> rowsAgreed = new LinkedHashMap<>();
 
+    /** The pairs of a node and a voter whose checksums of a scanned state have differed for equal rows, and so prove nothing. */
+    private final Set<List<PeerId>> excused = new LinkedHashSet<>();
+
     private List<Difference> earlierRows = List.of();
 
     Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
@@ -58,6 +62,9 @@ final class Comparison {
     Comparison next(Zxid at, Compare compare, Set<PeerId> nextVoters) {
         Comparison next = new Comparison(at, compare, nextVoters);
         next.earlierRows = rowDifferences();
+        next.excused.addAll(excused);
+        next.excused.removeIf(pair -> !atStart && !nextVoters.contains(pair.get(0)) && !hasReported(pair.get(0)));
+        digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(all, next.excused));
         next.agreed.putAll(agreed);
         next.rowsAgreed.putAll(rowsAgreed);
         for (Map<Replica, Zxid> each : List.of(next.agreed, next.rowsAgreed)) {
@@ -73,6 +80,16 @@ final class Comparison {
             }
         });
         return next;
+    }
+
+    private void excuse(Map<PeerId, Digest> all, Set<List<PeerId>> pairs) {
+        all.forEach((node, own) -> all.forEach((other, theirs) -> {
+            if (own.hash() == theirs.hash()) {
+                pairs.remove(List.of(node, other));
+            } else if (confirming && voters.contains(other) && own.snapshotHash() == theirs.snapshotHash()) {
+                pairs.add(List.of(node, other));
+            }
+        }));
     }
 
     private void recordAgreement(Map<Replica, Zxid> positions, int mount, List<List<PeerId>> sides) {
@@ -162,11 +179,26 @@ final class Comparison {
 
     /** Returns whether this is a routine scan for which some node had no time. */
     boolean wasGivenUp() {
-        return routine && !reports.keySet().stream().allMatch(this::hasHashed);
+        return routine && voters.stream().anyMatch(voter -> hasReported(voter) && !hasHashed(voter));
+    }
+
+    /** Returns whether the node has reported, and has not failed to hash this mount. */
+    boolean hasFinished(PeerId node, int mount) {
+        return hasAllDigests(node)
+                || (hasHashed(node) && scansOf(node, mount).findAny().isPresent());
+    }
+
+    /** Returns whether a voter runs 0.8.0 or older, which might leave service over a routine scan although it is right. */
+    boolean hasOlderVoter() {
+        return digests.values().stream()
+                .filter(Comparison::isScanned)
+                .flatMap(all -> all.entrySet().stream())
+                .anyMatch(each ->
+                        voters.contains(each.getKey()) && each.getValue().contents() != Contents.SCANNED);
     }
 
     boolean lacksScanAtStart() {
-        return atStart && !confirming && hasScannedState();
+        return atStart && !confirming && hasScannedState() && !hasOlderVoter();
     }
 
     private boolean hasScannedState() {
@@ -388,6 +420,7 @@ final class Comparison {
         Digest theirs = Objects.requireNonNull(all.get(other));
         return own.hash() != theirs.hash()
                 && hashEmptyStateAlike(own, theirs)
+                && !(isScanned(all) && excused.contains(List.of(node, other)))
                 && (!confirming || own.snapshotHash() != theirs.snapshotHash());
     }
 
@@ -440,7 +473,7 @@ final class Comparison {
                 .filter(all -> all.containsKey(node));
     }
 
-    boolean hasAllDigests(PeerId node) {
+    private boolean hasAllDigests(PeerId node) {
         Reported report = reports.get(node);
         return report != null
                 && report.digests()

@@ -125,6 +125,9 @@ public final class ReplicaControl {
         awaited.remove(peer);
         prepared.remove(peer);
         if (!isReplaying() && hasData) {
+            if (scanned) {
+                probes.onRestart(peer);
+            }
             requestScan(members.voters().contains(peer) ? Need.SOON : Need.ROUTINE);
         }
         if (!isReplaying() && hasData && !members.voters().contains(peer)) {
@@ -214,19 +217,27 @@ public final class ReplicaControl {
                 scans.onProgress(now);
             }
             onReported(from, report, members);
-        } else if (record instanceof Probe && scanned && !isReplaying()) {
-            Probed reply = new Probed(position, effects.writesHash());
-            probes.onProbe(reply, now);
-            effects.propose(reply);
+        } else if (record instanceof Probe && !isReplaying()) {
+            probe(position, now);
         } else if (record instanceof Probed reply) {
-            // A difference that is already reported needs no early scan.
-            if (probes.differs(from, reply) && current.rowDifferences().isEmpty()) {
+            // A difference that is being scanned or already reported needs no early scan.
+            if (probes.differs(from, reply)
+                    && !(current.isFull() && reply.position().equals(current.position))
+                    && current.rowDifferences().isEmpty()) {
                 scans.request(Need.SOON);
             }
         } else if (record instanceof Repair request && !isReplaying()) {
             onRepair(request, position);
         } else if (record instanceof Repaired outcome) {
             repaired.put(from, outcome);
+        }
+    }
+
+    private void probe(Zxid position, long now) {
+        if (scanned) {
+            Probed reply = new Probed(position, effects.writesHash());
+            probes.onProbe(reply, now);
+            effects.propose(reply);
         }
     }
 
@@ -255,10 +266,13 @@ public final class ReplicaControl {
         phase = Phase.CAUGHT_UP;
         if (takesPart(compare.atStart(), members)) {
             phase = Phase.COMPARING;
-            schedule.onComparison(compare.atStart());
+            if (!compare.routine()) {
+                schedule.onComparison(compare.atStart());
+            }
             start.onComparison();
             if (current.isFull()) {
                 scans.onBegin(now);
+                probe(position, now);
             }
             effects.report(position, compare, compare.forced() && isSuspended() ? Standing.SERVING : standing);
         }
@@ -288,6 +302,8 @@ public final class ReplicaControl {
         if (isSuspended()) {
             standing = own.endsSuspension() ? Standing.SERVING : standing;
             return standing;
+        } else if (own == Verdict.OUTVOTED && current.routine) {
+            return mark.standing();
         } else if (own == Verdict.OUTVOTED && current.confirming) {
             standing = Standing.SUSPENDED;
             return standing;
@@ -320,10 +336,8 @@ public final class ReplicaControl {
             if (now - beganNanos >= SILENCE_NANOS) {
                 awaited.retainAll(connected(status));
             }
-            // A node that hangs must not hide a difference between the others. Their scans take about as long as this
-            // node's.
-            long waitNanos = Math.max(10 * SILENCE_NANOS, current.isFull() ? 3 * hashNanos : 0);
-            if (awaited.isEmpty() || (now - beganNanos >= waitNanos && current.hasReported(self))) {
+            // A node that hangs must not hide a difference between the others.
+            if (awaited.isEmpty() || (now - beganNanos >= waitNanos() && current.hasReported(self))) {
                 publish(status.members());
                 if (current.isFull() && isComplete(status)) {
                     scans.onComplete();
@@ -346,20 +360,30 @@ public final class ReplicaControl {
         return due;
     }
 
+    /** The others' scans take about as long as this node's. */
+    private long waitNanos() {
+        return Math.max(10 * SILENCE_NANOS, current.isFull() ? 3 * hashNanos : 0);
+    }
+
     /** A marked node may need the say of every voter. */
     private boolean isComplete(PeerStatus status) {
         Set<PeerId> needed = new TreeSet<>(status.members().voters());
         if (!mark.otherRows()) {
             needed.retainAll(connected(status));
         }
-        return current.hasAllDigests(self) && needed.stream().allMatch(current::hasAllDigests);
+        needed.add(self);
+        return !current.wasGivenUp() && needed.stream().allMatch(node -> current.hasFinished(node, databaseMount));
     }
 
     private Due due(long now, int rank, PeerMembers members) {
-        if (current.isFull() && (effects.isHashing() || (unpublished && current.hasReported(self)))) {
-            return Due.NOTHING;
+        boolean awaitsReports = phase == Phase.COMPARING
+                && (unpublished || !awaited.isEmpty())
+                && now - beganNanos < scans.allowanceNanos(waitNanos());
+        if (current.isFull() && (effects.isHashing() || awaitsReports)) {
+            return Due.NOTHING; // It would cancel a routine scan.
         } else if ((rank >= 0 || mark.otherRows())
                 && scans.isDue(now)
+                && !current.hasOlderVoter()
                 && schedule.isQuiet(now, rank >= 0 ? rank : members.voters().size())) {
             return Due.ROUTINE_SCAN;
         }

@@ -12,6 +12,7 @@ final class ScanSchedule {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final int DEBT_FACTOR = 60;
     private static final int ROUTINE_FACTOR = 100;
+    private static final int ATTEMPTS_MAX = 12;
 
     enum Need {
         NONE,
@@ -30,6 +31,10 @@ final class ScanSchedule {
     private long beganAt;
     private long costNanos;
     private long paidAt;
+    private long completeCostNanos;
+
+    /** The scans that have begun since the last complete one. */
+    private int attempts;
 
     ScanSchedule(long now) {
         beganAt = now;
@@ -42,6 +47,7 @@ final class ScanSchedule {
     }
 
     void onBegin(long now) {
+        attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
         sinceBegin = Need.NONE;
         beganAt = now;
         costNanos = 0;
@@ -56,16 +62,26 @@ final class ScanSchedule {
 
     void onComplete() {
         open = sinceBegin;
+        completeCostNanos = costNanos;
+        attempts = 0;
+    }
+
+    /** Returns how long a slower node may scan undisturbed. That grows while no scan completes. */
+    long allowanceNanos(long usual) {
+        return usual * Math.max(1, attempts);
     }
 
     boolean isDue(long now) {
         long pause = now - beganAt;
         long price = DEBT_FACTOR * costNanos;
+        if (sinceBegin == Need.NONE && pause < SECOND << attempts) {
+            return false; // A node may be unable to scan.
+        }
         return switch (open) {
             case NONE -> false;
             case ROUTINE -> now - paidAt >= 0 && pause >= Math.max(30 * SECOND, ROUTINE_FACTOR * costNanos);
             case SOON ->
-                paidAt - now <= Math.max(1200 * SECOND, 3 * price)
+                paidAt - now <= Math.max(1200 * SECOND, 3 * DEBT_FACTOR * Math.max(costNanos, completeCostNanos))
                         && pause >= Math.min(price, Math.max(60 * SECOND, 5 * costNanos));
         };
     }

@@ -6,7 +6,9 @@ import io.zab.protocol.control.CheckRecord.Probed;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Notices without a scan that another node has written other values. Each node sums a hash of its writes from wherever it began,
@@ -20,11 +22,17 @@ final class WriteProbes {
 
     private final Map<PeerId, Long> distances = new TreeMap<>();
     private Probed own = new Probed(Zxid.NONE, 0);
+    private final Set<PeerId> restarted = new TreeSet<>();
     private boolean written;
     private long probedAt;
 
     WriteProbes(long now) {
         probedAt = now;
+    }
+
+    /** The node's sum begins again. */
+    void onRestart(PeerId node) {
+        restarted.add(node);
     }
 
     void onWrite() {
@@ -42,15 +50,19 @@ final class WriteProbes {
         own = reply;
         written = false;
         probedAt = now;
-        if (distances.size() > NODES_MAX) {
+        if (distances.size() + restarted.size() > NODES_MAX) {
+            restarted.clear();
             distances.clear();
         }
     }
 
-    /** Returns whether the node has written something else, or has opened its database again. */
+    /** Returns whether the node has written something else, or has restored its database. */
     boolean differs(PeerId node, Probed reply) {
+        if (!reply.position().equals(own.position())) {
+            return false;
+        }
         long distance = reply.writesHash() - own.writesHash();
-        return reply.position().equals(own.position())
-                && Objects.requireNonNullElse(distances.put(node, distance), 0L) != distance;
+        long before = Objects.requireNonNullElse(distances.put(node, distance), 0L);
+        return !restarted.remove(node) && before != distance;
     }
 }

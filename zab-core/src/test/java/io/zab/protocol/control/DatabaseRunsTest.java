@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.protocol.control.CheckRecord.Contents;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,51 @@ class DatabaseRunsTest {
             run(300);
 
             assertThat(replica(first).fullScans).isEqualTo(contents == Contents.SCANNED ? 1 : 0);
+        });
+    }
+
+    @Test
+    void routineScanSuspendsNoNode() {
+        forEachSeed(Contents.SCANNED, () -> {
+            run(200);
+            cluster.directory(first).corrupt = true;
+            write();
+            run(200);
+            assertThat(cluster.voters).allMatch(id -> reports(id, 1) && serves(id));
+        });
+    }
+
+    @Test
+    void checksumThatDifferedForEqualRowsSuspendsNoNode() {
+        forEachSeed(Contents.SCANNED, () -> {
+            cluster.directory(first).otherChecksum = 1;
+            for (int rows = 0; rows < 2; rows++) {
+                cluster.directory(first).otherRows = rows;
+                replica(second).compare(true);
+                run(10);
+            }
+            assertThat(cluster.voters).allMatch(id -> reports(id, 1) && serves(id));
+        });
+    }
+
+    @Test
+    void noNodeDisturbsAScanAndFailedScansBecomeRare() {
+        forEachSeed(Contents.SCANNED, () -> {
+            run(200);
+            List<Runnable> unfinished = new ArrayList<>();
+            cluster.voters.forEach(id -> replica(id).scans = unfinished::add);
+            cluster.directory(first).otherRows = 1;
+            write();
+            await("a scan", id -> !unfinished.isEmpty());
+            replica(first).control.snapshotIntervalPassed();
+            run(25);
+            assertThat(unfinished).hasSize(3);
+
+            cluster.voters.forEach(id -> replica(id).scans = Runnable::run);
+            replica(second).busy = true;
+            replica(first).fullScans = 0;
+            run(1000);
+            assertThat(replica(first).fullScans).isBetween(1, 12);
         });
     }
 
