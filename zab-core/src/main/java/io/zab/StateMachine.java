@@ -25,7 +25,7 @@ import java.io.IOException;
  *
  * <p><b>Exceptions.</b> If {@code apply} or {@code restore} throws, the node stops and calls {@link NodeListener#onFatalError}, because its
  * state could now differ from the others. Its data is left unchanged. A transaction that causes an exception causes it
- * on every node and again after every restart, so report an invalid request in the result instead of throwing.
+ * on every node and again after every restart, so answer an invalid request with {@link CommandRejectedException}, which stops no node.
  * If {@code snapshot} throws, only that snapshot fails, and the log grows until a later one succeeds.
  */
 public interface StateMachine extends ComparableState {

@@ -1,9 +1,19 @@
 package io.zab;
 
+import org.jspecify.annotations.Nullable;
+
 /** Lets a {@link TypedOnDiskStateMachine} change its schema at the same log position on all nodes. */
 public interface VersionedSchema extends OnDiskState {
     /** Returns the last mount version that changes the schema. A simulation, which has no mount, migrates to it before the first command. */
     int latestSchemaVersion();
+
+    /**
+     * Returns why the open database cannot migrate to this version, or null if it may. This node then keeps the version inactive, so that
+     * another release can still start. Any thread calls it, and it must neither block nor throw.
+     */
+    default @Nullable String schemaProblem(int version) {
+        return null;
+    }
 
     /**
      * Brings the schema to a mount version that has just become active. The rules of {@code apply} hold: it must be deterministic, only

@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.VersionedSchema;
 import io.zab.VoterChange;
 import io.zab.Zxid;
 import io.zab.message.Configuration;
@@ -26,6 +27,7 @@ import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.apply.ApplyThread;
 import io.zab.runtime.log.LogThread;
 import io.zab.runtime.log.LogWork;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.SkippedState;
 import io.zab.runtime.mount.UnnamedMachine;
 import io.zab.runtime.request.PendingProposal;
@@ -52,6 +54,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
 
     private final ControlSettings settings;
     private final Control control;
+    private final List<MountSpec> mounts;
     private final ActiveMounts active;
     private final SkippedState skipped;
     private final UnnamedMachine unnamed;
@@ -70,6 +73,7 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
 
     ControlDriver(NodeConfig config, Recovered recovered, Applier applier, Permits permits, NodeScope scope) {
         this.scope = scope;
+        this.mounts = config.mounts();
         this.payloadBytesMax = config.payloadBytesMax();
         this.permits = permits;
         this.active = new ActiveMounts(scope.board());
@@ -251,7 +255,21 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     // ---- Effects
 
     @Override
+    public @Nullable String schemaProblem(int id, int version) {
+        for (MountSpec mount : mounts) {
+            if (mount.id() == id && mount.machine() instanceof VersionedSchema schema) {
+                return schema.schemaProblem(version);
+            }
+        }
+        return null;
+    }
+
+    @Override
     public void announce(Announcement announcement) {
+        if (announcement instanceof Announcement.OfMount own
+                && schemaProblem(own.mount().id(), own.mount().version()) != null) {
+            return;
+        }
         propose(announcement.encode(payloadBytesMax), PendingProposal::markAnnouncement);
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -24,7 +25,20 @@ final class Database implements AutoCloseable {
     /** LIKE and GLOB recurse for each wildcard. SQLite's own limit overflows a Java thread's stack, which kills the process. */
     private static final int PATTERN_BYTES_MAX = 4_000;
 
+    /** Defines the application's functions. */
+    interface Setup {
+        void define(SqlFunctions functions) throws SQLException;
+    }
+
     final SQLiteConnection connection;
+
+    /** Receives a failure of a function or collation that SQLite would hide. */
+    Consumer<SQLException> onCallbackFailure = failure -> {};
+
+    /** Receives each result of the application's functions. */
+    Consumer<@Nullable Object> onResult = result -> {};
+
+    private Setup setup = functions -> {};
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
     private Database(String name, boolean readOnly) throws SQLException {
@@ -49,9 +63,26 @@ final class Database implements AutoCloseable {
         return new Database(file.toUri().toString(), true);
     }
 
+    /** Returns this connection, or closes it and throws. */
+    Database with(Setup functions) throws SQLException {
+        setup = functions;
+        try {
+            functions.define(new SqlFunctions(this));
+            return this;
+        } catch (Throwable t) {
+            try (connection) {
+                throw t;
+            }
+        }
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
     /** Opens a connection that keeps seeing the last commit. */
-    static Database view(Path file) throws SQLException {
-        Database view = readOnly(file);
+    static Database view(Path file, Setup functions) throws SQLException {
+        Database view = readOnly(file).with(functions);
         try {
             view.beginRead();
             return view;

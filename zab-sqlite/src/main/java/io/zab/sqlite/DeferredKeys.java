@@ -20,7 +20,7 @@ final class DeferredKeys extends Collation {
         this.db = db;
         Collation.create(db.connection, "zab_local_probe", this);
         db.execute("""
-                CREATE TEMP TABLE zab_local_parent (name TEXT COLLATE zab_local_probe UNIQUE);
+                CREATE TEMP TABLE zab_local_parent (name TEXT COLLATE zab_local_probe PRIMARY KEY) WITHOUT ROWID;
                 CREATE TEMP TABLE zab_local_child (name TEXT REFERENCES zab_local_parent (name) DEFERRABLE INITIALLY DEFERRED);
                 INSERT INTO zab_local_child VALUES ('orphan')""");
     }

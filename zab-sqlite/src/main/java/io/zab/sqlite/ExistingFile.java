@@ -30,14 +30,15 @@ record ExistingFile(Path file) implements Snapshot {
     }
 
     /** Writes a snapshot in which the scripts up to {@code version} count as run. */
-    void writeTo(DataOutputStream out, Migrations migrations, int version) throws IOException {
+    void writeTo(DataOutputStream out, Migrations migrations, Database.Setup functions, int version)
+            throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) < HEADER_BYTES) {
             throw new IOException(file + " is missing, empty or not a database. Pass the path of a SQLite file");
         }
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         try (ScratchFolder result = ScratchFolder.in(temporary)) {
             try (ScratchFolder copy = ScratchFolder.in(temporary);
-                    Database db = Database.writable(copyTo(copy.database()))) {
+                    Database db = Database.writable(copyTo(copy.database())).with(functions)) {
                 List<String> findings = db.column("PRAGMA integrity_check(3)");
                 if (!findings.equals(List.of("ok"))) {
                     throw new SQLException("it is corrupt: " + findings);
@@ -46,10 +47,12 @@ record ExistingFile(Path file) implements Snapshot {
                 db.execute("PRAGMA auto_vacuum = FULL");
                 db.update("VACUUM INTO ?", result.database().toAbsolutePath().toString());
             }
-            try (Database db = Database.writable(result.database())) {
+            try (Database db = Database.writable(result.database()).with(functions)) {
                 db.execute(Migrations.DROP_TABLES);
                 adaptSchema(db);
                 checkRows(db);
+                db.execute("PRAGMA foreign_keys = ON");
+                new Warnings().checkTables(db);
                 requireSchemaOfScripts(db, migrations, version);
                 Migrations.createTables(db);
                 for (int script = 1; script <= version; script++) {
@@ -139,10 +142,10 @@ record ExistingFile(Path file) implements Snapshot {
             throws SQLException, IOException {
         String advice = ". The file takes the place of the scripts up to the mount's version, " + version
                 + ". Create the backup with the version that the file has, and put changes into later scripts";
-        try (Database expected = Database.inMemory()) {
+        try (Database expected = Database.inMemory().with(db.setup())) {
             for (int script = 1; script <= version; script++) {
                 try {
-                    for (SqlText statement : Script.parse(migrations.script(script))) {
+                    for (SqlText statement : Script.parse(migrations.scripts.text(script))) {
                         expected.execute(statement.sql());
                     }
                 } catch (SQLException e) {

@@ -38,6 +38,14 @@ final class Failures {
                         : cause instanceof Error || "Out of memory".equals(cause.getMessage()));
     }
 
+    /** Returns whether other nodes may not get this exception: they have restarted since the earlier command, or are not being closed. */
+    static boolean dependsOnTheProcess(Throwable failure) {
+        return Thread.currentThread().isInterrupted()
+                || causes(failure)
+                        .anyMatch(cause -> cause instanceof GuardedConnection.UseAfterEnd
+                                || cause instanceof InterruptedException);
+    }
+
     /** The driver has no name for the newest extended codes, and shows them only in its message. */
     private static int primaryCode(SQLiteException failure) {
         Matcher unknown = UNKNOWN_CODE.matcher(String.valueOf(failure.getMessage()));

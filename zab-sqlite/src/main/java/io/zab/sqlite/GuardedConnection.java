@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +28,20 @@ abstract class GuardedConnection {
 
     private record Mark(int getSavepointId, String getSavepointName) implements Savepoint {}
 
-    private final Connection lent;
+    static final class UseAfterEnd extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        UseAfterEnd() {
+            super(
+                    "A connection, statement or result set was used after its command or query had ended. Do not keep it in a field or a result");
+        }
+    }
+
+    final Connection lent;
+
+    /** False under the rules of the constructor with a list, which its commands keep for ever. */
+    final boolean plain;
+
     private final Set<AutoCloseable> unclosed = new LinkedHashSet<>();
     private final GeneratedKeys keys = new GeneratedKeys();
     private int savepoints;
@@ -35,8 +49,9 @@ abstract class GuardedConnection {
     private int writes;
     private boolean ended;
 
-    GuardedConnection(Connection driver) {
-        this.lent = (Connection) new Handle(driver, null, List.of()).as(Connection.class);
+    GuardedConnection(Database db, boolean plain) {
+        this.plain = plain;
+        this.lent = (Connection) new Handle(db.connection, null, List.of()).as(Connection.class);
     }
 
     /** Throws if the statement must not be prepared. */
@@ -49,7 +64,14 @@ abstract class GuardedConnection {
 
     void onExecuted(SqlText statement) throws SQLException {}
 
-    void onRollback() {}
+    /** The driver has failed for this statement. {@code column} is what a result set was asked for. */
+    void onFailedSql(SqlText statement, @Nullable Object column, Throwable failure) {}
+
+    /** Handles {@code getAutoCommit}, {@code setAutoCommit}, {@code commit} and {@code rollback()}, and precedes {@code setSavepoint}. */
+    @Nullable
+    Boolean transact(String method, Object[] args) throws SQLException {
+        return false;
+    }
 
     /** Receives the text and each bound value of a statement that may write. */
     void onWritten(@Nullable Object input) {}
@@ -79,6 +101,7 @@ abstract class GuardedConnection {
         private final int rollbacksBefore = rollbacks;
         private final int writesBefore = writes;
         private List<SqlText> statements;
+        private final List<SqlText> batch = new ArrayList<>();
 
         Handle(Object target, @Nullable Object parent, List<SqlText> statements) {
             this.target = target;
@@ -104,15 +127,10 @@ abstract class GuardedConnection {
                     case "unwrap" -> unwrap(proxy, (Class<?>) args[0]);
                     case "getConnection" -> lent;
                     case "getStatement" -> parent instanceof Statement ? parent : null;
-                    // These would end the transaction, outlast the command, or depend on this node's speed.
-                    case "commit",
-                            "abort",
-                            "cancel",
-                            "setAutoCommit",
-                            "setReadOnly",
-                            "setTransactionIsolation",
-                            "setTypeMap",
-                            "setQueryTimeout" -> null;
+                    case "commit", "setAutoCommit" -> plain ? use(proxy, method, args) : null;
+                    // These would outlast the command, or depend on this node's speed.
+                    case "abort", "cancel", "setReadOnly", "setTransactionIsolation", "setTypeMap", "setQueryTimeout" ->
+                        null;
                     default -> use(proxy, method, args);
                 };
             }
@@ -129,16 +147,21 @@ abstract class GuardedConnection {
         private @Nullable Object use(Object proxy, Method method, Object[] args) throws SQLException {
             if (ended) {
                 // An SQLException would reject the command, but not on a node that has just restarted.
-                throw new IllegalStateException(
-                        "A connection, statement or result set was used after its command or query had ended. Do not keep it in a field or a result");
+                throw new UseAfterEnd();
             }
             requireUsable();
             String name = method.getName();
-            if (name.equals("rollback") || name.equals("setSavepoint") || name.equals("releaseSavepoint")) {
+            if (name.endsWith("etAutoCommit")
+                    || name.equals("commit")
+                    || (name.equals("rollback") && args.length == 0)) {
+                return transact(name, args);
+            } else if (plain && name.equals("setObject")) {
+                args[1] = Parameters.toStore(args[1]);
+            } else if (name.equals("rollback") || name.equals("setSavepoint") || name.equals("releaseSavepoint")) {
                 return controlSavepoint(name, args);
             } else if (name.equals("getURL") && target instanceof DatabaseMetaData) {
                 return "jdbc:sqlite:" + Database.FILE;
-            } else if (target instanceof ResultSet rows) {
+            } else if (target instanceof ResultSet) {
                 if (rollbacks != rollbacksBefore) {
                     // SQLite aborts the cursor only if some command since the last commit has changed the schema.
                     throw SqlRules.refusal(
@@ -148,8 +171,9 @@ abstract class GuardedConnection {
                 Class<?> wanted = args.length == 1
                         ? method.getReturnType()
                         : args.length == 2 && args[1] instanceof Class<?> type ? type : void.class;
-                if (UtcTimes.TYPES.contains(wanted)) {
-                    int column = args[0] instanceof Integer index ? index : rows.findColumn((String) args[0]);
+                if (!plain && UtcTimes.TYPES.contains(wanted)) {
+                    int column =
+                            args[0] instanceof Integer index ? index : ((ResultSet) proxy).findColumn((String) args[0]);
                     return UtcTimes.read((ResultSet) proxy, column, wanted);
                 }
             }
@@ -176,6 +200,9 @@ abstract class GuardedConnection {
                 onWritten(args[0]);
                 onWritten(args[1]);
             }
+            if (name.equals("addBatch") && args.length > 0) {
+                batch.addAll(statements);
+            }
             Object result = call(method, args);
             if (executes && !statements.isEmpty()) {
                 onExecuted(statements.get(0));
@@ -185,7 +212,12 @@ abstract class GuardedConnection {
             } else if (AutoCloseable.class.isAssignableFrom(method.getReturnType())) {
                 unclosed.add((AutoCloseable) result);
             }
-            return new Handle(result, proxy, name.startsWith("prepare") ? statements : List.of())
+            return new Handle(
+                            result,
+                            proxy,
+                            name.startsWith("prepare") || (result instanceof ResultSet && target instanceof Statement)
+                                    ? statements
+                                    : List.of())
                     .as(method.getReturnType());
         }
 
@@ -234,6 +266,14 @@ abstract class GuardedConnection {
                             "SQLite cannot continue it. Read its rows first");
                 }
                 onFailure(cause);
+                if (!(target instanceof Connection) || method.getName().startsWith("prepare")) {
+                    Object column = target instanceof ResultSet && args.length > 0 ? args[0] : null;
+                    (method.getName().endsWith("Batch") && !batch.isEmpty() ? batch : statements)
+                            .forEach(statement -> onFailedSql(statement, column, cause));
+                }
+                if (plain && cause instanceof RuntimeException unchecked) {
+                    throw unchecked;
+                }
                 // The driver reports some mistakes, such as a wrong parameter index, as runtime exceptions.
                 throw cause instanceof SQLException sql
                         ? sql
@@ -247,10 +287,10 @@ abstract class GuardedConnection {
     private @Nullable Savepoint controlSavepoint(String method, Object[] args) throws SQLException {
         try (Statement statement = lent.createStatement()) {
             if (method.equals("setSavepoint")) {
+                transact(method, args);
                 statement.execute("SAVEPOINT jdbc_" + ++savepoints);
                 return new Mark(savepoints, args.length == 0 ? "" : String.valueOf(args[0]));
-            } else if (args.length == 0) {
-                onRollback();
+
             } else {
                 statement.execute((method.equals("rollback") ? "ROLLBACK TO" : "RELEASE") + " jdbc_"
                         + ((Savepoint) args[0]).getSavepointId());

@@ -6,14 +6,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
-import org.sqlite.core.Codes;
 
 /** Replaces SQLite's functions whose results differ between nodes. The replacements also serve defaults, triggers and views. */
 final class LogFunctions implements AutoCloseable {
@@ -26,18 +23,10 @@ final class LogFunctions implements AutoCloseable {
     /** The driver adds these. They ignore SQLite's limit on a value's size, and report it as a node's lack of memory. */
     private static final List<String> UNBOUNDED = List.of("padl", "padr", "padc", "replicate");
 
-    /** Turns the driver's SQLITE_UTF16 into SQLITE_ANY. SQLite would otherwise prefer the driver's own function for UTF-8. */
-    private static final int ALL_ENCODINGS = 1;
-
     private static final int RANDOM_BYTES_MAX = 16 << 20;
 
-    private interface Body {
-        @Nullable
-        Object call(List<@Nullable Object> args) throws SQLException;
-    }
-
     private final Database db;
-    private final Consumer<Throwable> onLocalFailure;
+
     private final MessageDigest sha256 = sha256();
 
     /** Still has the built-in functions. */
@@ -49,9 +38,9 @@ final class LogFunctions implements AutoCloseable {
     private long changesBefore;
     private long clockReads;
 
-    LogFunctions(Database db, Consumer<Throwable> onLocalFailure) throws SQLException {
+    LogFunctions(Database db) throws SQLException {
         this.db = db;
-        this.onLocalFailure = onLocalFailure;
+
         for (String name : TIME_FUNCTIONS) {
             define(name, name.equals("timediff") ? 2 : -1, Function.FLAG_DETERMINISTIC, args -> time(name, args));
         }
@@ -74,7 +63,7 @@ final class LogFunctions implements AutoCloseable {
                         calculate("CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
         define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
         for (String name : UNBOUNDED) {
-            define(name, 2, Function.FLAG_DETERMINISTIC | ALL_ENCODINGS, args -> {
+            define(name, 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
                 throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
             });
         }
@@ -83,6 +72,12 @@ final class LogFunctions implements AutoCloseable {
                 throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");
             });
         }
+    }
+
+    static boolean followsTheLog(String function) {
+        String name = function.toLowerCase(Locale.ROOT);
+        return TIME_FUNCTIONS.contains(name)
+                || name.matches("current_(date|time|timestamp)|random(blob)?|total_changes");
     }
 
     static MessageDigest sha256() {
@@ -162,47 +157,8 @@ final class LogFunctions implements AutoCloseable {
         return bytes.array();
     }
 
-    private void define(String name, int arity, int flags, Body body) throws SQLException {
-        Function.create(db.connection, name, new Replacement(body), arity, flags);
-    }
-
-    private final class Replacement extends Function {
-        private final Body body;
-
-        Replacement(Body body) {
-            this.body = body;
-        }
-
-        @Override
-        protected void xFunc() throws SQLException {
-            try {
-                List<@Nullable Object> values = new ArrayList<>();
-                for (int i = 0; i < args(); i++) {
-                    switch (value_type(i)) {
-                        case Codes.SQLITE_INTEGER -> values.add(value_long(i));
-                        case Codes.SQLITE_FLOAT -> values.add(value_double(i));
-                        case Codes.SQLITE_NULL -> values.add(null);
-                        default -> values.add(value_text(i));
-                    }
-                }
-                Object value = body.call(values);
-                if (value instanceof Double real) {
-                    result(real.doubleValue());
-                } else if (value instanceof Number integer) {
-                    result(integer.longValue());
-                } else if (value instanceof byte[] blob) {
-                    result(blob);
-                } else if (value instanceof String text) {
-                    result(text);
-                }
-            } catch (SQLException | RuntimeException | Error e) {
-                // SQLite reports any failure of a function as bad SQL.
-                if (Failures.isLocal(e)) {
-                    onLocalFailure.accept(e);
-                }
-                error(String.valueOf(e.getMessage()));
-            }
-        }
+    private void define(String name, int arity, int flags, SqlFunctions.Body body) throws SQLException {
+        Function.create(db.connection, name, new JavaFunction(db, false, body), arity, flags);
     }
 
     @Override

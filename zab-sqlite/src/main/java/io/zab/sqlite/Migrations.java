@@ -1,17 +1,15 @@
 package io.zab.sqlite;
 
+import io.zab.StartException;
 import io.zab.Transaction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,34 +20,40 @@ final class Migrations {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
     private static final int FORMAT = 1;
-    private static final Pattern MISSING = Pattern.compile(
-            "(?:no such column:|no such table:|has no column named) \"?(?:\\w+\\.)*(\\w+)",
-            Pattern.UNICODE_CHARACTER_CLASS);
 
-    private final List<String> scripts;
+    /** Begins the stored hash of each version in which commands get the results of the plain driver. */
+    private static final String PLAIN = "plain:";
 
-    Migrations(List<String> scripts) {
-        this.scripts = List.copyOf(scripts);
-        for (int version = 1; version <= count(); version++) {
+    final Scripts scripts;
+
+    Migrations(Scripts scripts) {
+        this.scripts = scripts;
+        for (int version = 1; version <= scripts.version(); version++) {
             try {
-                Script.parse(script(version));
+                Script.parse(scripts.text(version));
             } catch (SQLException e) {
                 throw new IllegalArgumentException("Script " + version + " cannot be replicated. " + e.getMessage(), e);
             }
         }
+        if (scripts.isPlain(scripts.version())) {
+            TrialSchema.requireSyntax(scripts);
+        }
     }
 
-    int count() {
-        return scripts.size();
+    private static String hash(String script) {
+        return HexFormat.of().formatHex(LogFunctions.sha256().digest(script.getBytes(StandardCharsets.UTF_8)));
     }
 
-    String script(int version) {
-        return version <= count() ? scripts.get(version - 1) : "";
+    /** A list's scripts are hashed as they are, so the stored hash may be that of other line ends. */
+    private static boolean matches(String script, String stored) {
+        String text = Scripts.normalize(script);
+        return Stream.of(script, text, text.replace("\n", "\r\n"), text.replace('\n', '\r'))
+                .flatMap(each -> Stream.of(each, '\uFEFF' + each))
+                .anyMatch(each -> stored.endsWith(hash(each)));
     }
 
-    private String hash(int version) {
-        return HexFormat.of()
-                .formatHex(LogFunctions.sha256().digest(script(version).getBytes(StandardCharsets.UTF_8)));
+    static int activeVersion(Database db) throws SQLException {
+        return (int) db.number("SELECT max(version) FROM zab_scripts");
     }
 
     static void createTables(Database db) throws SQLException {
@@ -69,16 +73,29 @@ final class Migrations {
         }
         for (String[] row : db.rows("SELECT version, sha256 FROM zab_scripts ORDER BY version")) {
             int version = Integer.parseInt(row[0]);
-            if (!hash(version).equals(row[1])) {
-                throw new IOException(
-                        "Script " + version + (version > count() ? " is missing" : " was edited") + ", but version "
-                                + version
+            if (!matches(scripts.text(version), row[1])) {
+                throw refusal(
+                        "Script " + version + (version > scripts.version() ? " is missing" : " was edited")
+                                + ", but version " + version
                                 + " is already active. The data is intact, so do not replace it. Start a release with the original script, and put changes into a new one");
+            } else if (row[1].startsWith(PLAIN) != scripts.isPlain(version)) {
+                long earlier = db.number("SELECT count(*) FROM zab_scripts WHERE instr(sha256, ?) = 0", PLAIN);
+                throw refusal("Version " + version
+                        + " became active with another constructor, whose rules its commands need. The data is intact. Write "
+                        + (earlier == 0
+                                ? "super(Scripts.of(...))"
+                                : "super(Scripts.after(List.of(...), \"\")), with scripts 1 to " + earlier
+                                        + " in the list and any later ones in place of \"\". The mount needs at least version "
+                                        + (earlier + 1)));
             }
         }
         failures(db)
                 .forEach((version, failure) ->
                         LOG.warn("Script {} had failed, and was rolled back: {}", version, failure));
+    }
+
+    private static IOException refusal(String message) {
+        return new IOException(message, new StartException(message));
     }
 
     static SortedMap<Integer, String> failures(Database db) throws SQLException {
@@ -93,41 +110,8 @@ final class Migrations {
         return String.join(",", db.column("SELECT sha256 || (failure IS NULL) FROM zab_scripts ORDER BY version"));
     }
 
-    /**
-     * Throws if a command has failed for lack of a name that a pending script has. The old release's code cannot know that name, so its
-     * nodes may have applied the command. A name from the command itself or from a failed script is missing on those nodes too.
-     */
-    void requireSameRejection(Database db, SQLException cause, Transaction command) {
-        Matcher missing = MISSING.matcher(String.valueOf(cause.getMessage()));
-        if (!missing.find()
-                || StandardCharsets.UTF_8
-                        .decode(command.payload().duplicate().rewind())
-                        .toString()
-                        .contains(missing.group(1))) {
-            return;
-        }
-        Predicate<String> hasName =
-                Pattern.compile("(?iU)\\b" + missing.group(1) + "\\b").asPredicate();
-        try {
-            if (failures(db).keySet().stream().map(this::script).anyMatch(hasName)) {
-                return;
-            }
-            for (int next = (int) db.number("SELECT max(version) FROM zab_scripts") + 1; next <= count(); next++) {
-                if (hasName.test(script(next))) {
-                    throw new IllegalStateException(
-                            "apply uses " + missing.group(1) + ", but script " + next
-                                    + " has not run. Undo the release, and use that name only for commands of version "
-                                    + next,
-                            cause);
-                }
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException("Cannot read zab_scripts: " + e.getMessage(), e);
-        }
-    }
-
     void migrate(Writer writer, int target, Transaction activation) throws SQLException {
-        int before = (int) writer.db.number("SELECT max(version) FROM zab_scripts");
+        int before = activeVersion(writer.db);
         String skipped = null;
         for (int next = before + 1; next <= target; next++) {
             int version = next;
@@ -153,7 +137,7 @@ final class Migrations {
     private @Nullable String attempt(Writer writer, int version, Transaction activation) {
         try {
             writer.run(activation, version, command -> {
-                new Script(writer.db).run(script(version), command);
+                new Script(writer.db).run(scripts.text(version), command);
                 return true;
             });
             return null;
@@ -163,6 +147,10 @@ final class Migrations {
     }
 
     void record(Database db, int version, @Nullable String failure) throws SQLException {
-        db.update("INSERT INTO zab_scripts VALUES (?, ?, ?)", version, hash(version), failure);
+        db.update(
+                "INSERT INTO zab_scripts VALUES (?, ?, ?)",
+                version,
+                (scripts.isPlain(version) ? PLAIN : "") + hash(scripts.text(version)),
+                failure);
     }
 }

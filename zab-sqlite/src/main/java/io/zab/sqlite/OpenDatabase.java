@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal) {
     private static final int CACHE_KIB = 16 << 10;
 
-    static OpenDatabase in(Path folder, Migrations migrations) throws IOException, SQLException {
+    static OpenDatabase in(Path folder, Migrations migrations, Database.Setup functions)
+            throws IOException, SQLException {
         Path file = folder.resolve(Database.FILE);
         boolean isNew;
         try (Stream<Path> files = Files.list(folder)) {
@@ -25,7 +26,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
                     file
                             + " is missing or empty. If another state machine wrote this folder, move its data in with Sqlite.file");
         }
-        Database db = Database.writable(file);
+        Database db = Database.writable(file).with(functions);
         try {
             db.execute("PRAGMA cache_size = -" + CACHE_KIB + (isNew ? "; PRAGMA auto_vacuum = FULL" : ""));
             WriteAheadLog.enable(db);
@@ -33,7 +34,8 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
                 Migrations.createTables(db);
             }
             migrations.verify(db);
-            return new OpenDatabase(folder, new Writer(db), new Readers(file), new WriteAheadLog(db, folder));
+            return new OpenDatabase(
+                    folder, new Writer(db), new Readers(file, functions), new WriteAheadLog(db, folder));
         } catch (Throwable t) {
             try (db) {
                 throw t;
@@ -42,7 +44,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
     }
 
     Database view() throws SQLException {
-        return Database.view(folder.resolve(Database.FILE));
+        return Database.view(folder.resolve(Database.FILE), writer.db.setup());
     }
 
     <T extends @Nullable Object> T read(Sqlite.Query<T> query) throws SQLException {
@@ -51,7 +53,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
         }
         writer.db.execute("PRAGMA query_only = ON");
         try {
-            return Readers.runOn(writer.db, query, () -> false);
+            return readers.runOn(writer.db, query, () -> false);
         } finally {
             writer.db.execute("PRAGMA query_only = OFF");
         }
@@ -72,7 +74,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
             try (Database view = view()) {
                 view.copyTo(scratch.database());
             }
-            try (Database copy = Database.writable(scratch.database())) {
+            try (Database copy = Database.writable(scratch.database()).with(writer.db.setup())) {
                 copy.execute("PRAGMA journal_mode = DELETE; " + Migrations.DROP_TABLES);
             }
             if (!cancelled.getAsBoolean()) {

@@ -17,13 +17,19 @@ final class Readers implements AutoCloseable {
     private final Path file;
     private final Deque<Database> idle = new ConcurrentLinkedDeque<>();
 
-    Readers(Path file) {
+    private final Database.Setup functions;
+
+    /** See {@link GuardedConnection#plain}. */
+    volatile boolean plain;
+
+    Readers(Path file, Database.Setup functions) {
+        this.functions = functions;
         this.file = file;
     }
 
     <T extends @Nullable Object> T run(Sqlite.Query<T> query, BooleanSupplier cancelled) throws SQLException {
         Database pooled = idle.pollFirst();
-        Database db = pooled != null ? pooled : Database.readOnly(file);
+        Database db = pooled != null ? pooled : Database.readOnly(file).with(functions);
         try {
             db.beginRead();
             T result = runOn(db, query, cancelled);
@@ -48,7 +54,7 @@ final class Readers implements AutoCloseable {
         }
     }
 
-    static <T extends @Nullable Object> T runOn(Database db, Sqlite.Query<T> query, BooleanSupplier cancelled)
+    <T extends @Nullable Object> T runOn(Database db, Sqlite.Query<T> query, BooleanSupplier cancelled)
             throws SQLException {
         ProgressHandler.setHandler(db.connection, STEPS_PER_POLL, new ProgressHandler() {
             @Override
@@ -57,7 +63,7 @@ final class Readers implements AutoCloseable {
             }
         });
         try {
-            return new ReadGuard(db, cancelled).lendTo(query);
+            return new ReadGuard(db, plain, cancelled).lendTo(query);
         } finally {
             ProgressHandler.clearHandler(db.connection);
         }
@@ -74,8 +80,9 @@ final class Readers implements AutoCloseable {
         private final BooleanSupplier cancelled;
         private @Nullable Throwable failure;
 
-        ReadGuard(Database db, BooleanSupplier cancelled) {
-            super(db.connection);
+        ReadGuard(Database db, boolean plain, BooleanSupplier cancelled) {
+            super(db, plain);
+            db.onCallbackFailure = thrown -> failure = thrown;
             this.cancelled = cancelled;
         }
 

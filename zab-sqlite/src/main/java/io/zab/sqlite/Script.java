@@ -20,7 +20,7 @@ final class Script {
     private static final Pattern IGNORED =
             Pattern.compile("\\s*(BEGIN|COMMIT|END|CREATE\\s+TABLE\\s+SQLITE_(SEQUENCE|STAT\\d))\\b");
 
-    private static final Set<String> CHANGES_ROWS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
+    static final Set<String> CHANGES_ROWS = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE", "WITH");
     private static final Pattern DROP_TABLE = Pattern.compile("\\s*DROP\\s+TABLE\\b");
     private static final Pattern RENAME_TABLE = Pattern.compile("\\bRENAME\\s+TO\\b");
     private static final Pattern FOREIGN_KEY = Pattern.compile("""
@@ -43,13 +43,21 @@ final class Script {
     /** Returns the statements to run, or throws if one cannot be replicated. */
     static List<SqlText> parse(String script) throws SQLException {
         List<SqlText> statements = SqlText.of(script).statements();
-        statements.removeIf(statement -> IGNORED.matcher(statement.names()).lookingAt());
+        statements.removeIf(Script::isIgnored);
         for (SqlText statement : statements) {
             if (!SqlRules.setsForeignKeys(statement)) {
-                SqlRules.checkWrite(statement);
+                try {
+                    SqlRules.checkWrite(statement);
+                } catch (SQLException e) {
+                    throw new SQLException(statement.describe(e), e);
+                }
             }
         }
         return statements;
+    }
+
+    static boolean isIgnored(SqlText statement) {
+        return IGNORED.matcher(statement.names()).lookingAt();
     }
 
     void run(String script, Writer.Command command) throws SQLException {
@@ -66,16 +74,20 @@ final class Script {
             } else {
                 restoreKeys();
             }
-            command.admit(statement);
-            if (keysOff
-                    && RENAME_TABLE.matcher(statement.keywords()).find()
-                    && db.number("PRAGMA legacy_alter_table") == 1) {
-                renameWithoutReferences(statement);
-            } else {
-                db.execute(statement.withAbortForRollback());
+            try {
+                command.admit(statement);
+                if (keysOff
+                        && RENAME_TABLE.matcher(statement.keywords()).find()
+                        && db.number("PRAGMA legacy_alter_table") == 1) {
+                    renameWithoutReferences(statement);
+                } else {
+                    db.execute(statement.withAbortForRollback());
+                }
+                command.onExecuted(statement);
+                command.requireUsable();
+            } catch (SQLException e) {
+                throw new SQLException(statement.describe(e), e);
             }
-            command.onExecuted(statement);
-            command.requireUsable();
         }
         restoreKeys();
         if (orphansBefore != null) {

@@ -87,6 +87,14 @@ record SqlText(String sql, String keywords, String names) {
         return new SqlText(sql.substring(from, to), keywords.substring(from, to), names.substring(from, to));
     }
 
+    /** Returns an error's message with the start of this statement, on one line. */
+    String describe(Throwable error) {
+        String text = sql.substring(keywords.length() - keywords.stripLeading().length())
+                .strip();
+        return (error.getMessage() + ", in \"" + (text.length() > 200 ? text.substring(0, 200) + "..." : text) + '"')
+                .replaceAll("[\\s\\p{Cc}]+", " ");
+    }
+
     String verb() {
         String text = keywords.stripLeading();
         return text.substring(0, endOfWord(text, 0));

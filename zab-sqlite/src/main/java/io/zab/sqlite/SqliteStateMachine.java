@@ -1,5 +1,6 @@
 package io.zab.sqlite;
 
+import io.zab.CommandRejectedException;
 import io.zab.DatabaseFiles;
 import io.zab.Mount;
 import io.zab.ScannedState;
@@ -18,6 +19,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,32 +40,56 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         implements TypedOnDiskStateMachine<C, R>, VersionedSchema, ScannedState {
     private final Migrations migrations;
     private volatile @Nullable OpenDatabase database;
+    private final Warnings warnings = new Warnings();
     private String scriptHistory = "";
+    private int activeVersion;
+    private volatile TrialSchema.@Nullable Problem problem;
+
+    /** What {@code apply} has thrown, for {@link #rejected}. */
+    private @Nullable Throwable thrown;
 
     /**
-     * Creates a state machine.
+     * Creates a state machine. A script that does not compile on the database keeps the release's version inactive.
      *
-     * @param scripts one for each version of the mount, with any number of statements. Script N runs once, when version N becomes active.
-     *     A node refuses to start if it was edited afterwards
-     * @throws IllegalArgumentException if a script has a statement that cannot be replicated
+     * @throws IllegalArgumentException if a script has a syntax error, or a statement that cannot be replicated
      */
-    protected SqliteStateMachine(List<String> scripts) {
+    protected SqliteStateMachine(Scripts scripts) {
         migrations = new Migrations(scripts);
     }
 
     /**
-     * Applies a command on each node. It must depend only on its arguments and the database. An I/O error, a full disk or corruption stops this
-     * node even if it is caught. So does an uncaught exception that has no {@link SQLException} among its causes.
+     * Creates a state machine in which an exception without an {@link SQLException} stops the nodes, {@code commit} does nothing,
+     * {@code rollback} rejects the command, dates are read in UTC, and scripts are not tried.
      *
-     * @param db valid until this method returns, when its statements are closed. {@code commit} and {@code close} do nothing, and {@code rollback}
-     *     rejects the command
+     * @deprecated Pass {@link Scripts#after}, or {@link Scripts#of} for a new database.
+     */
+    @Deprecated
+    protected SqliteStateMachine(List<String> scripts) {
+        this(new Scripts(scripts, Integer.MAX_VALUE));
+    }
+
+    /**
+     * Applies a command on each node. It must depend only on its arguments and the database. Any exception undoes and rejects the command.
+     * An {@link Error} stops this node. So does an I/O error, a full disk or corruption in SQLite, even if it is caught.
+     *
+     * @param db valid until this method returns, when its statements are closed. Its transactions nest inside the command
      * @return the result for the proposer
-     * @throws SQLException to undo the command and call {@link #rejected}. A library may wrap it
      */
     protected abstract R apply(C command, Connection db, Transaction transaction) throws SQLException;
 
-    /** Returns the result of a command that has failed alike on all nodes, for example on a constraint. It has changed nothing. */
-    protected abstract R rejected(C command, SQLException cause);
+    /**
+     * Answers a command that has been undone, unless {@code apply} threw a {@link CommandRejectedException}. The default throws one, whose
+     * cause is what {@code apply} threw.
+     *
+     * @param cause the first {@code SQLException} among the causes, or else one that wraps the exception
+     */
+    protected R rejected(C command, SQLException cause) {
+        throw new CommandRejectedException(
+                String.valueOf(cause.getMessage()), Objects.requireNonNullElse(thrown, cause));
+    }
+
+    /** Defines the application's functions and collations. Any thread calls it, for each connection. */
+    protected void defineFunctions(SqlFunctions functions) throws SQLException {}
 
     /** Returns the errors of the scripts that were rolled back, by version. Call it inside {@link Mount#read}. */
     public final SortedMap<Integer, String> failedScripts() {
@@ -76,24 +102,82 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
 
     @Override
     public final R apply(C command, Transaction transaction) {
+        Writer writer = opened().writer();
+        Writer.Command run = writer.new Command(migrations.scripts.isPlain(activeVersion));
         try {
-            return opened().writer().run(transaction, 0, guard -> guard.lendTo(db -> apply(command, db, transaction)));
+            R result = writer.run(transaction, 0, run, guard -> guard.lendTo(db -> apply(command, db, transaction)));
+            review(run, transaction);
+            return result;
         } catch (SQLException e) {
-            migrations.requireSameRejection(opened().writer().db, e, transaction);
+            review(run, transaction);
+            thrown = run.thrown;
+            if (thrown instanceof CommandRejectedException own) {
+                throw own;
+            }
             return rejected(command, e);
+        }
+    }
+
+    /** Stops the node if a command has used a script too early, and warns of other mistakes. */
+    private void review(Writer.Command run, Transaction transaction) {
+        for (EarlyUse use : run.failedSql.values()) {
+            // Under the rules of a list, a command may catch such an error and go on.
+            if (run.plain
+                    || run.thrown != null
+                    || (!run.recovered && !use.statement().verb().equals("SELECT"))) {
+                requireNotEarly(use, transaction);
+            }
+            if (use.column() == null) {
+                warnings.onBadSql(use.statement(), use.failure(), transaction);
+            }
+        }
+        if (run.thrown != null
+                && !(run.thrown instanceof CommandRejectedException)
+                && Failures.unwrap(run.thrown) == null) {
+            if (run.lastStatement != null) {
+                requireNotEarly(new EarlyUse(run.lastStatement, null, run.thrown), transaction);
+            }
+            warnings.onException(run.thrown, transaction);
+        }
+    }
+
+    private void requireNotEarly(EarlyUse use, Transaction transaction) {
+        try {
+            if (activeVersion < latestSchemaVersion()) {
+                use.check(opened().writer().db, migrations.scripts, activeVersion, transaction);
+            }
+        } catch (SQLException e) {
+            throw opened().writer().fail(e);
         }
     }
 
     @Override
     public final int latestSchemaVersion() {
-        return migrations.count();
+        return migrations.scripts.version();
+    }
+
+    @Override
+    public final @Nullable String schemaProblem(int version) {
+        TrialSchema.Problem first = problem;
+        return first == null || version < first.version() ? null : first.text();
+    }
+
+    private void readSchema() throws SQLException {
+        Database db = opened().writer().db;
+        scriptHistory = Migrations.history(db);
+        activeVersion = Migrations.activeVersion(db);
+        opened().readers().plain = migrations.scripts.isPlain(Math.max(1, activeVersion));
+        problem = TrialSchema.firstProblem(db, migrations.scripts, activeVersion);
+        warnings.checkTables(db);
     }
 
     @Override
     public final void migrateSchema(int version, Transaction activation) {
         try {
-            migrations.migrate(opened().writer(), version, activation);
-            scriptHistory = Migrations.history(opened().writer().db);
+            if (version > activeVersion) {
+                migrations.migrate(opened().writer(), version, activation);
+                readSchema();
+            }
         } catch (SQLException e) {
             throw new IllegalStateException(
                     "Cannot record version " + version + " in zab_scripts: " + e.getMessage(), e);
@@ -103,7 +187,7 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     @Override
     public final Snapshot adoptSchema(int version, Snapshot state) {
         if (state instanceof ExistingFile file) {
-            return out -> file.writeTo(out, migrations, version);
+            return out -> file.writeTo(out, migrations, this::defineFunctions, version);
         }
         throw new IllegalArgumentException(
                 "A SqliteStateMachine cannot check a " + state.getClass().getName() + ". Pass Sqlite.file(path)");
@@ -112,8 +196,8 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     @Override
     public final byte @Nullable [] open(Path folder) throws IOException {
         try {
-            database = OpenDatabase.in(folder, migrations);
-            scriptHistory = Migrations.history(opened().writer().db);
+            database = OpenDatabase.in(folder, migrations, this::defineFunctions);
+            readSchema();
             return (byte[]) opened().writer().db.value("SELECT bookmark FROM zab_state");
         } catch (SQLException e) {
             close();

@@ -1,10 +1,12 @@
 package io.zab.sqlite;
 
+import io.zab.CommandRejectedException;
 import io.zab.Transaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.sqlite.SQLiteErrorCode;
 final class Writer implements AutoCloseable {
     private static final long REPEATABLE_BYTES_MAX = 64 << 20;
     private static final int COMMAND_OVERHEAD_BYTES = 200;
+    private static final int FAILED_SQL_MAX = 1000;
 
     private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
 
@@ -36,7 +39,7 @@ final class Writer implements AutoCloseable {
         T run(Command command) throws SQLException;
     }
 
-    private record Applied(Transaction transaction, int script, Work<?> work) {}
+    private record Applied(Transaction transaction, int script, boolean plain, Work<?> work) {}
 
     final Database db;
     private final LogFunctions functions;
@@ -77,7 +80,13 @@ final class Writer implements AutoCloseable {
 
     Writer(Database db) throws SQLException {
         this.db = db;
-        functions = new LogFunctions(db, local -> failure = local);
+        functions = new LogFunctions(db);
+        db.with(db.setup()); // The application may replace a function that this module refuses.
+        db.onResult = result -> {
+            if (running != null) {
+                running.onWritten(result);
+            }
+        };
         deferredKeys = new DeferredKeys(db);
         db.execute("CREATE TEMP TABLE zab_local_reset (id INTEGER PRIMARY KEY); PRAGMA foreign_keys = ON");
         db.reloadSchema(); // It was parsed with the built-in functions.
@@ -118,14 +127,19 @@ final class Writer implements AutoCloseable {
         return inTransaction;
     }
 
+    /** Like {@link #run(Transaction, int, Command, Work)}, for a script. */
+    <T extends @Nullable Object> T run(Transaction transaction, int script, Work<T> work) throws SQLException {
+        return run(transaction, script, new Command(false), work);
+    }
+
     /**
      * Runs a command, for which {@code script} is 0, or a script.
      *
      * @throws SQLException only if all nodes reject it. It has changed nothing
      */
-    <T extends @Nullable Object> T run(Transaction transaction, int script, Work<T> work) throws SQLException {
+    <T extends @Nullable Object> T run(Transaction transaction, int script, Command command, Work<T> work)
+            throws SQLException {
         requireHealthy();
-        Command command = new Command();
         try {
             begin(transaction, script);
         } catch (SQLException e) {
@@ -134,7 +148,7 @@ final class Writer implements AutoCloseable {
         T result;
         try {
             result = command.run(work);
-        } catch (SQLException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             throw reject(command, e);
         }
         end(command);
@@ -145,7 +159,7 @@ final class Writer implements AutoCloseable {
         uncommittedBytes +=
                 COMMAND_OVERHEAD_BYTES + (long) transaction.payload().limit();
         if (uncommittedBytes <= REPEATABLE_BYTES_MAX) {
-            uncommitted.add(new Applied(transaction, script, work));
+            uncommitted.add(new Applied(transaction, script, command.plain, work));
         }
         return result;
     }
@@ -170,10 +184,14 @@ final class Writer implements AutoCloseable {
         if (command.rejection != null && (cause == null || command.exhaustsRowids)) {
             cause = command.rejection;
         }
-        if (cause == null) {
-            failure = thrown;
-            throw (RuntimeException) thrown;
+        if (cause == null && (command.plain || thrown instanceof CommandRejectedException)) {
+            cause = new SQLException(thrown.toString(), thrown);
         }
+        if (cause == null || (command.plain && Failures.dependsOnTheProcess(thrown))) {
+            failure = thrown;
+            throw thrown instanceof RuntimeException bug ? bug : new IllegalStateException(thrown);
+        }
+        command.thrown = thrown;
         try {
             if (inTransaction && command.createsVirtualTable) {
                 db.update("ROLLBACK");
@@ -207,7 +225,7 @@ final class Writer implements AutoCloseable {
         schema = Schema.of(db);
         checksum = db.number("SELECT checksum FROM zab_state");
         for (Applied each : lost) {
-            run(each.transaction, each.script, each.work);
+            run(each.transaction, each.script, new Command(each.plain), each.work);
         }
         writesHash = counted;
         if (checksum != expected) {
@@ -257,7 +275,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    private IllegalStateException fail(Throwable cause) {
+    IllegalStateException fail(Throwable cause) {
         failure = cause;
         return new IllegalStateException(
                 "SQLite has failed on this node: " + cause + ". Check its disk and memory", cause);
@@ -284,32 +302,61 @@ final class Writer implements AutoCloseable {
         /** Rejects the command even if the application continues. */
         private @Nullable SQLException rejection;
 
-        Command() {
-            super(db.connection);
+        private final JdbcTransaction jdbc = new JdbcTransaction(db, lent, this::checkDeferredKeys);
+
+        /** What has rejected the command. */
+        @Nullable
+        Throwable thrown;
+
+        /** The SQL that has failed, other than on a constraint. */
+        final Map<String, EarlyUse> failedSql = new LinkedHashMap<>();
+
+        /** Whether the command has written since then, as code does that falls back to other SQL. */
+        boolean recovered;
+
+        @Nullable
+        SqlText lastStatement;
+
+        Command(boolean plain) {
+            super(db, plain);
         }
 
         private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
             T result;
             running = this;
+            db.onCallbackFailure = hidden -> {
+                onFailure(hidden);
+                rejection = hidden;
+            };
             try {
                 result = work.run(this);
             } finally {
                 running = null;
             }
             requireUsable();
+            jdbc.requireCommitted();
             if (changesSchema) {
                 schema = Schema.of(db);
             }
             if (!schema.shadowTables.isEmpty()) {
                 db.flushIndexes(); // An error belongs to this command, not to the next one or to the commit.
             }
-            if (schema.defersKeys || changesSchema || usesPragma) {
-                deferredKeys.check();
-            }
+            checkDeferredKeys();
             if (functions.clockReads() > 0) {
                 schema.timeCalls.check(functions, changesSchema ? null : changedRowids);
             }
             return result;
+        }
+
+        private void checkDeferredKeys() throws SQLException {
+            try {
+                if (schema.defersKeys || changesSchema || usesPragma) {
+                    deferredKeys.check();
+                }
+            } catch (SQLException e) {
+                onFailure(e);
+                throw e;
+            }
         }
 
         @Override
@@ -358,8 +405,23 @@ final class Writer implements AutoCloseable {
         }
 
         @Override
-        void onRollback() {
-            rejection = new SQLException("The command called rollback()");
+        @Nullable
+        Boolean transact(String method, Object[] args) throws SQLException {
+            if (plain) {
+                return jdbc.call(method, args);
+            } else if (method.equals("rollback")) {
+                rejection = new SQLException("The command called rollback()");
+            }
+            return false;
+        }
+
+        @Override
+        void onFailedSql(SqlText statement, @Nullable Object column, Throwable error) {
+            if ((column != null || Failures.has(error, SQLiteErrorCode.SQLITE_ERROR))
+                    && failedSql.size() < FAILED_SQL_MAX) {
+                failedSql.put(column + statement.sql(), new EarlyUse(statement, column, error));
+                recovered = false;
+            }
         }
 
         @Override
@@ -369,6 +431,8 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onExecuted(SqlText statement) {
+            lastStatement = statement;
+            recovered |= Script.CHANGES_ROWS.contains(statement.verb());
             try {
                 // The update hook misses tables without a rowid, and a DELETE of all rows.
                 switch (statement.verb()) {

@@ -33,8 +33,17 @@ final class DrivenDatabase implements AutoCloseable {
 
     /** Opens a new database, and runs the first script. */
     DrivenDatabase(Path root, String... scripts) throws IOException {
+        this(root, new Scripts(List.of(scripts), Integer.MAX_VALUE), functions -> {});
+    }
+
+    DrivenDatabase(Path root, Scripts scripts, Database.Setup setup) throws IOException {
         this.root = root;
         machine = new SqlMachine(scripts) {
+            @Override
+            protected void defineFunctions(SqlFunctions functions) throws SQLException {
+                setup.define(functions);
+            }
+
             @Override
             protected String apply(Run run, Connection db, Transaction transaction) throws SQLException {
                 return String.valueOf(log.get(Integer.parseInt(run.sql())).run(db));

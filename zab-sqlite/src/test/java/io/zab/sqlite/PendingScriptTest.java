@@ -9,6 +9,10 @@ import io.zab.Zxid;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.mapper.reflect.ConstructorMapper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +35,52 @@ class PendingScriptTest {
             assertThat(db.run("SELECT auth FROM notes")).startsWith(SqlMachine.REJECTED);
 
             assertThatThrownBy(() -> db.run(sql)).hasMessageContaining("script 2 has not run");
+        }
+    }
+
+    public record Note(String text, String author) {}
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, Integer.MAX_VALUE})
+    void eachFormOfEarlyUseStopsItsNode(int firstPlain) throws IOException {
+        Scripts scripts =
+                new Scripts(List.of(FIRST, SECOND + "; CREATE UNIQUE INDEX once ON notes (text)"), firstPlain);
+        for (Sqlite.Query<?> early : List.<Sqlite.Query<?>>of(
+                db -> db.prepareStatement("INSERT INTO notes VALUES (1, 2)"),
+                db -> db.prepareStatement("INSERT INTO notes (text) VALUES (1) ON CONFLICT (text) DO NOTHING"),
+                db -> db.createStatement().executeQuery("SELECT * FROM notes").getTimestamp("author"),
+                db -> db.prepareStatement("SELECT * FROM notes").executeQuery().getString(2),
+                db -> Jdbi.create(db)
+                        .open()
+                        .select("SELECT * FROM notes")
+                        .map(ConstructorMapper.of(Note.class))
+                        .list(),
+                db -> {
+                    var batch = db.createStatement();
+                    batch.addBatch("DELETE FROM tags");
+                    batch.addBatch("DELETE FROM notes");
+                    try {
+                        return batch.executeBatch();
+                    } catch (SQLException e) {
+                        return "declined";
+                    }
+                })) {
+            try (var db = new DrivenDatabase(root, scripts, functions -> {})) {
+                db.run("INSERT INTO notes VALUES ('milk')");
+                assertThatThrownBy(() -> db.run(early)).hasMessageMatching("(?s).*(script 2 has not run|author).*");
+            }
+        }
+    }
+
+    @Test
+    void missingRowDuringARolloutOnlyRejects() throws IOException {
+        try (var db = new DrivenDatabase(root, Scripts.of(FIRST, SECOND), functions -> {})) {
+            assertThat(db.run(lent -> Jdbi.create(lent)
+                            .open()
+                            .select("SELECT * FROM notes")
+                            .mapToMap()
+                            .one()))
+                    .startsWith(SqlMachine.REJECTED);
         }
     }
 

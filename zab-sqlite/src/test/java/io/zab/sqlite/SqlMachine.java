@@ -20,6 +20,11 @@ class SqlMachine extends SqliteStateMachine<SqlMachine.Run, String> {
 
     record Run(String sql) {}
 
+    SqlMachine(Scripts scripts) {
+        super(scripts);
+    }
+
+    @SuppressWarnings("deprecation")
     SqlMachine(String... scripts) {
         super(List.of(scripts));
     }

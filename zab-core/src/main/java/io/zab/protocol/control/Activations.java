@@ -73,7 +73,10 @@ final class Activations {
     }
 
     String describeMissing(int mount, int version) {
-        return held.getOrDefault(mount, automatic.describeMissing(mount, version));
+        String problem = effects.schemaProblem(mount, version);
+        return problem != null
+                ? "version " + version + " of mount " + mount + " stays inactive: " + problem
+                : held.getOrDefault(mount, automatic.describeMissing(mount, version));
     }
 
     /** Whether every running observer has had the time to connect to this process. */

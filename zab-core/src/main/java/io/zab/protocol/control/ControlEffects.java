@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@link Control} asks of its driver. No effect may block. */
 public interface ControlEffects {
+    /** See {@link io.zab.VersionedSchema#schemaProblem}. The driver proposes no record that supports such a version. */
+    default @Nullable String schemaProblem(int mount, int version) {
+        return null;
+    }
+
     /** Proposes a no-op record, which may be lost. */
     void announce(Announcement announcement);
 

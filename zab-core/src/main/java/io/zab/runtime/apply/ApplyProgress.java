@@ -16,6 +16,7 @@ public final class ApplyProgress {
     private final AtomicLong finishedRecords = new AtomicLong();
     private final AtomicLong meanNanos = new AtomicLong();
     private final AtomicLong position = new AtomicLong();
+    private final AtomicLong begun = new AtomicLong();
     private final ApplyCosts costs = new ApplyCosts();
     private volatile @Nullable Thread busy;
 
@@ -42,6 +43,10 @@ public final class ApplyProgress {
         busy = null;
     }
 
+    void onBegin(Zxid transaction) {
+        begun.lazySet(transaction.value());
+    }
+
     void onTransaction(int mount, long nanos) {
         costs.onApplied(mount, nanos);
         steps.lazySet(steps.get() + 1);
@@ -65,6 +70,13 @@ public final class ApplyProgress {
     /** Returns a number that changes whenever the apply thread finishes a transaction or starts other work. */
     long steps() {
         return steps.get();
+    }
+
+    /** Returns the transaction that is being applied, or null. */
+    @Nullable
+    Zxid running() {
+        long zxid = begun.get();
+        return zxid > position.get() ? new Zxid(zxid) : null;
     }
 
     /** Returns the apply thread, or null while it is idle or restoring. */

@@ -340,6 +340,7 @@ public final class ApplyThread implements Runnable {
             } else {
                 wakeups.release();
             }
+            progress.onBegin(transaction.zxid());
             Object result = runner.apply(mount, transaction);
             progress.onTransaction(mount, System.nanoTime() - startedNanos);
             progress.onPosition(transaction.zxid());

@@ -1,5 +1,6 @@
 package io.zab.runtime.apply;
 
+import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
 import io.zab.concurrent.StallClock;
 import io.zab.protocol.PeerStatus;
@@ -50,8 +51,10 @@ public final class StallChecks {
     }
 
     private String describeApply() {
-        return "state machine stalled: one call has not returned for " + apply.nanos() / 1_000_000
-                + " ms, so this node applies no transactions and runs no reads";
+        Zxid running = progress.running();
+        return "state machine stalled: one call has not returned for " + apply.nanos() / 1_000_000 + " ms"
+                + (running == null ? "" : " in transaction " + running)
+                + ", so this node applies no transactions and runs no reads";
     }
 
     /** Warns about a listener or stage that holds up all later callbacks. */

@@ -92,7 +92,7 @@ public final class StateMachineRunner {
     }
 
     private static String fixApply(Transaction transaction) {
-        return "Fix the state machine and restart; the transaction will be applied again. "
+        return "Fix the state machine and restart; the transaction will be applied again. To refuse it, throw CommandRejectedException. "
                 + StateMachineFailure.lastResort(transaction.zxid());
     }
 

@@ -1,5 +1,6 @@
 package io.zab.runtime.mount;
 
+import io.zab.CommandRejectedException;
 import io.zab.ComparableState;
 import io.zab.SizedState;
 import io.zab.Snapshot;
@@ -8,6 +9,7 @@ import io.zab.Transaction;
 import io.zab.VersionedSchema;
 import io.zab.protocol.control.MachineKind;
 import io.zab.protocol.control.MountVersion;
+import io.zab.runtime.support.Rejection;
 import io.zab.storage.Checkpoint;
 import io.zab.storage.RestoreFailures;
 import java.io.DataInputStream;
@@ -74,20 +76,28 @@ public final class MountTable {
         return database;
     }
 
-    /** Applies a transaction and returns its result. What a state machine throws is passed on. */
+    /** Applies a transaction and returns its result or a {@link Rejection}. Any other exception is passed on. */
     public @Nullable Object apply(int id, Transaction transaction) throws IOException {
         if (id == databaseMount && !database.admits(transaction)) {
             return NO_RESULT; // The process that proposed it has ended.
         }
+        if (id == MountVersion.ACTIVATION_MOUNT) {
+            applyActivation(transaction);
+            return null;
+        }
+        try {
+            return applyCommand(id, transaction);
+        } catch (CommandRejectedException e) {
+            return new Rejection(e);
+        }
+    }
+
+    private @Nullable Object applyCommand(int id, Transaction transaction) throws IOException {
         long bytes = 1L + transaction.payload().limit();
         if (id == 0) {
             byte[] result = application.apply(transaction);
             countInput(id, application.isUsed() ? bytes : 0);
             return result;
-        }
-        if (id == MountVersion.ACTIVATION_MOUNT) {
-            applyActivation(transaction);
-            return null;
         }
         // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
         MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;

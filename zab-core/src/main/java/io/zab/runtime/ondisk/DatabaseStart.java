@@ -2,6 +2,7 @@ package io.zab.runtime.ondisk;
 
 import io.zab.DataDirectoryException;
 import io.zab.OnDiskState;
+import io.zab.ScannedState;
 import io.zab.StartException;
 import io.zab.StateDigest;
 import io.zab.Zxid;
@@ -84,7 +85,7 @@ public final class DatabaseStart {
                 var progress = new OpenProgress(
                         opened.folders.root(), OpenProgress.INTERVAL, log.threadName("open"), log::info);
                 try (progress) {
-                    open(opened, checkpoint, store.recovered(), log);
+                    open(opened, checkpoint, store.recovered(), prefix, log);
                 }
             } else if (!disk.databases().isEmpty()) {
                 log.warn(
@@ -94,6 +95,9 @@ public final class DatabaseStart {
             }
             return opened;
         } catch (WrongDatabaseException e) {
+            if (e.getCause() instanceof IOException failure && refusesRelease(failure)) {
+                throw closeAfter(opened, new DataDirectoryException(prefix + failure.getMessage(), e));
+            }
             throw closeAfter(
                     opened,
                     new DataDirectoryException(
@@ -119,7 +123,8 @@ public final class DatabaseStart {
         }
     }
 
-    private static void open(Opened opened, @Nullable Checkpoint checkpoint, Recovered recovered, NodeLog log)
+    private static void open(
+            Opened opened, @Nullable Checkpoint checkpoint, Recovered recovered, String prefix, NodeLog log)
             throws IOException {
         DatabaseControl control = opened.control;
         // This precedes any refusal, because it reveals a volume that is mounted at the wrong node.
@@ -133,6 +138,11 @@ public final class DatabaseStart {
             }
         }
         opened.folders.deleteCopies();
+        if (checkpoint == null && opened.machine.state() instanceof ScannedState state) {
+            for (UUID unused : own) {
+                checkRelease(state, opened.folders.path(unused), prefix);
+            }
+        }
         control.openEmpty();
         if (checkpoint != null) {
             SnapshotHeader base = Objects.requireNonNull(recovered.snapshot());
@@ -144,6 +154,23 @@ public final class DatabaseStart {
                     + recovered.range().last());
         }
         control.deleteOthers(recovered.range().last());
+    }
+
+    /** The release is then at fault, so no advice about the data applies. */
+    private static boolean refusesRelease(IOException failure) {
+        return failure.getCause() instanceof StartException;
+    }
+
+    /** Without a checkpoint the node rebuilds its database, and only the old one knows the scripts for which the log was written. */
+    private static void checkRelease(OnDiskState state, Path folder, String prefix) {
+        try {
+            state.open(folder);
+            state.close();
+        } catch (IOException e) {
+            if (refusesRelease(e)) {
+                throw new DataDirectoryException(prefix + e.getMessage(), e);
+            }
+        }
     }
 
     /** Copies the digest of the open, empty database, because comparisons need it after that has been closed. */

@@ -7,6 +7,7 @@ import io.zab.protocol.WriteRequest;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeMetrics;
+import io.zab.runtime.support.Rejection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -62,7 +63,9 @@ public final class PendingProposal<T extends @Nullable Object> extends PendingOp
 
     /** Like {@link #decide}, with the state machine's result. */
     public boolean decideApplied(Zxid zxid, @Nullable Object result) {
-        return decide(outcome.apply(zxid, result));
+        return result instanceof Rejection rejection
+                ? decideThrown(rejection.cause())
+                : decide(outcome.apply(zxid, result));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.zab.testkit.internal;
 
 import io.zab.Codec;
+import io.zab.CommandRejectedException;
 import io.zab.ComparableState;
 import io.zab.Mount;
 import io.zab.OnDiskState;
@@ -40,9 +41,23 @@ public record Replica(
         Loader loader) {
     public static final int APPLICATION_ID_MAX = 255;
 
+    private static final String REJECTED = "CommandRejectedException";
+
     /** Precedes the version in a recorded activation, so that a history can hold it among the commands. */
     private static final ByteBuffer ACTIVATION =
             ByteBuffer.wrap("\0zab-testkit activation\0".getBytes(StandardCharsets.UTF_8));
+
+    /** Makes a rejection a result. Its message reaches only the proposer, so it may differ between replicas. */
+    public Replica {
+        Function<Transaction, @Nullable Object> unguarded = applier;
+        applier = transaction -> {
+            try {
+                return unguarded.apply(transaction);
+            } catch (CommandRejectedException e) {
+                return REJECTED.getBytes(StandardCharsets.UTF_8);
+            }
+        };
+    }
 
     public interface Loader {
         void restore(DataInputStream in) throws IOException;

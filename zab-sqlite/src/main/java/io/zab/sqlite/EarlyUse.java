@@ -1,0 +1,92 @@
+package io.zab.sqlite;
+
+import io.zab.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.core.CoreResultSet;
+
+/**
+ * A failure in a command that a pending script might explain. The previous release cannot know that script, so its nodes may have
+ * applied the command, and this node must not go on without it.
+ *
+ * @param column the label or index that the command asked a result set for, or null
+ */
+record EarlyUse(SqlText statement, @Nullable Object column, Throwable failure) {
+    private static final Pattern MISSING = Pattern.compile(
+            "(?:no such column:|no such table:|has no column named) [\"']?(?:\\w+\\.)*(\\w+)",
+            Pattern.UNICODE_CHARACTER_CLASS);
+
+    /** Throws if a pending script explains the failure. SQL from the command itself or for a failed script fails in both releases. */
+    void check(Database db, Scripts scripts, int active, Transaction command) throws SQLException {
+        if (statement.verb().equals("PRAGMA")) {
+            return; // It would act when it is compiled.
+        }
+        List<String> now = columns(db);
+        boolean byMapper = !(failure instanceof SQLException) && mentions(failure.toString(), "columns?");
+        if ((now != null && column == null && !byMapper) || (now == null && isPartOf(command))) {
+            return;
+        }
+        try (TrialSchema trial = TrialSchema.copyOf(db)) {
+            for (int failed : Migrations.failures(db).keySet()) {
+                if (explains(trial, scripts.text(failed), now)) {
+                    return;
+                }
+            }
+        }
+        try (TrialSchema trial = TrialSchema.copyOf(db)) {
+            for (int next = active + 1; next <= scripts.version(); next++) {
+                if (explains(trial, scripts.text(next), now)) {
+                    throw new IllegalStateException(
+                            "apply failed because script " + next + " has not run: " + statement.describe(failure)
+                                    + ". Undo the release, and use that script only for commands of version " + next,
+                            failure);
+                }
+            }
+        }
+    }
+
+    private boolean isPartOf(Transaction command) {
+        return StandardCharsets.UTF_8
+                .decode(command.payload().duplicate().rewind())
+                .toString()
+                .contains(statement.sql().strip());
+    }
+
+    private boolean explains(TrialSchema trial, String script, @Nullable List<String> now) throws SQLException {
+        Matcher missing = MISSING.matcher(failure.toString());
+        if (!trial.run(script).isEmpty() && missing.find() && mentions(script, missing.group(1))) {
+            return true; // The script has a mistake, so only its text shows what it should create.
+        }
+        List<String> then = columns(trial.db);
+        if (then == null || now == null) {
+            return then != null;
+        } else if (column instanceof Integer index) {
+            return index > now.size() && index <= then.size();
+        }
+        // A library's mapper names a missing column after its property.
+        String wanted = String.valueOf(column != null ? column : failure).replace("_", "");
+        return then.stream()
+                .anyMatch(name -> !now.contains(name) && mentions(wanted, Pattern.quote(name.replace("_", ""))));
+    }
+
+    private static boolean mentions(String text, String word) {
+        return Pattern.compile("(?iU)\\b" + word + "\\b").matcher(text).find();
+    }
+
+    /** Returns null if the statement does not compile. */
+    private @Nullable List<String> columns(Database db) throws SQLException {
+        try (PreparedStatement compiled = db.connection.prepareStatement(statement.sql())) {
+            return List.of(((CoreResultSet) compiled.getMetaData()).colsMeta);
+        } catch (SQLException e) {
+            if (Failures.isLocal(e)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+}
