@@ -5,6 +5,7 @@ import io.zab.runtime.backup.FirstBackup;
 import io.zab.runtime.backup.MountLoader;
 import io.zab.runtime.backup.Salvage;
 import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.ondisk.SourceCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class Backups {
      * Writes a backup of existing data, which {@link #restore} turns into the first state of a cluster. Other mounts start empty.
      * {@link #load} checks that the state machine can read it.
      *
-     * @param mount gives only its id, name and version, and stays unused. That version is active from the start
+     * @param mount gives its id, name and version, checks a folder of files, and can still start a node. That version is active from the start
      * @param state what the mount's {@code restore} reads, such as {@link DatabaseFiles#ofClosed}. It is written on the calling thread
      * @param file the file to create; it must not exist
      * @return the zxid with which to confirm the restore
@@ -33,6 +34,14 @@ public final class Backups {
     public static Zxid create(Mount<?, ?, ?> mount, Snapshot state, Path file) {
         Objects.requireNonNull(mount, "mount");
         Path source = sourceOf(state);
+        if (state instanceof DatabaseFiles files
+                && files.isOfClosed()
+                && mount.isUnused()
+                && mount.machine() instanceof OnDiskState store) {
+            Path parent = Objects.requireNonNull(file, "file").toAbsolutePath().resolveSibling("");
+            FirstBackup.requireOutside(source, file);
+            SourceCheck.run(mount.machine(), store, files, files.source(), parent);
+        }
         Snapshot adopted =
                 mount.machine() instanceof VersionedSchema schema ? schema.adoptSchema(mount.version(), state) : state;
         return FirstBackup.create(mount, adopted, source, Objects.requireNonNull(file, "file"));

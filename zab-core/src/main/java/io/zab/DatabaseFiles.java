@@ -139,6 +139,10 @@ public final class DatabaseFiles implements Snapshot {
         }
     }
 
+    boolean isOfClosed() {
+        return copy == null;
+    }
+
     Path source() {
         return source;
     }

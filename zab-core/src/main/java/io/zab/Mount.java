@@ -193,6 +193,11 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return (CompletableFuture<T>) outcome;
     }
 
+    /** Returns whether the node is out of service and refuses all reads, because its state differs or is being repaired. */
+    public boolean isSuspended() {
+        return host().isSuspended();
+    }
+
     /** Reads linearizably, like {@link ZabNode#read(Supplier)}. The function receives the state machine. */
     public <T extends @Nullable Object> CompletableFuture<T> read(Function<? super S, ? extends T> function) {
         return host().node().read(bind(function));
@@ -276,6 +281,10 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
     boolean hasListener() {
         return !NO_LISTENER.equals(listener);
+    }
+
+    boolean isUnused() {
+        return host == null && salvaged == null;
     }
 
     boolean isAttached() {

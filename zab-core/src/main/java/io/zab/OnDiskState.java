@@ -71,4 +71,12 @@ public interface OnDiskState extends ComparableState {
     default @Nullable Snapshot replicaContents() {
         return null;
     }
+
+    /**
+     * Returns a view that throws if the database is corrupt, and so fails a backup of a running node. Its bytes are
+     * discarded, but a write throws once the node needs the view back. A salvage skips it.
+     */
+    default Snapshot integrityCheck() {
+        return out -> {};
+    }
 }

@@ -10,13 +10,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteLimits;
 import org.sqlite.core.Codes;
+import org.sqlite.core.CoreStatement;
 
 /** A connection for the module's own SQL. Not thread-safe. */
 final class Database implements AutoCloseable {
@@ -25,12 +28,20 @@ final class Database implements AutoCloseable {
     /** LIKE and GLOB recurse for each wildcard. SQLite's own limit overflows a Java thread's stack, which kills the process. */
     private static final int PATTERN_BYTES_MAX = 4_000;
 
+    private static final int STEPS_PER_POLL = 1_000;
+
     /** Defines the application's functions. */
     interface Setup {
         void define(SqlFunctions functions) throws SQLException;
     }
 
     final SQLiteConnection connection;
+    final StatementCache statements;
+
+    /** Interrupts the SQL of a {@link #cancellable} connection. */
+    BooleanSupplier cancelled = () -> false;
+
+    Runnable afterClose = () -> {};
 
     /** Receives a failure of a function or collation that SQLite would hide. */
     Consumer<SQLException> onCallbackFailure = failure -> {};
@@ -39,7 +50,7 @@ final class Database implements AutoCloseable {
     Consumer<@Nullable Object> onResult = result -> {};
 
     private Setup setup = functions -> {};
-    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private final Map<String, CoreStatement> prepared = new HashMap<>();
 
     private Database(String name, boolean readOnly) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
@@ -49,6 +60,8 @@ final class Database implements AutoCloseable {
         // This begins no transaction, and keeps the driver from ending one.
         connection.getConnectionConfig().setAutoCommit(false);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES_MAX);
+        statements = new StatementCache(connection);
+        NativeLibrary.deleteUnpackedCopy();
     }
 
     static Database inMemory() throws SQLException {
@@ -76,6 +89,16 @@ final class Database implements AutoCloseable {
         }
     }
 
+    Database cancellable() throws SQLException {
+        ProgressHandler.setHandler(connection, STEPS_PER_POLL, new ProgressHandler() {
+            @Override
+            protected int progress() {
+                return cancelled.getAsBoolean() ? 1 : 0;
+            }
+        });
+        return this;
+    }
+
     Setup setup() {
         return setup;
     }
@@ -95,7 +118,7 @@ final class Database implements AutoCloseable {
 
     void beginRead() throws SQLException {
         update("BEGIN");
-        number("SELECT count(*) FROM zab_state");
+        update("SELECT 1 FROM zab_state WHERE 0"); // It fixes the view.
     }
 
     /** Runs any number of statements. */
@@ -107,12 +130,35 @@ final class Database implements AutoCloseable {
 
     /** Runs a statement with a constant text, which stays prepared. */
     void update(String sql, @Nullable Object... values) throws SQLException {
-        PreparedStatement statement = prepared.remove(sql); // The driver may finalize a statement that fails.
-        if (statement == null) {
-            statement = connection.prepareStatement(sql);
+        connection.getDatabase().executeUpdate(kept(sql), values.length == 0 ? null : values);
+    }
+
+    private CoreStatement kept(String sql) throws SQLException {
+        CoreStatement statement = prepared.get(sql);
+        if (statement == null || statement.pointer.isClosed()) { // The driver may finalize a statement that fails.
+            statement = (CoreStatement) connection.prepareStatement(sql);
+            prepared.put(sql, statement);
         }
-        bind(statement, values).executeUpdate();
-        prepared.put(sql, statement);
+        return statement;
+    }
+
+    /** Like {@link #update}, for a query of one text or number. It spares the driver's result set. */
+    @Nullable
+    Object calculate(String sql, @Nullable Object... values) throws SQLException {
+        CoreStatement statement = kept(sql);
+        connection.getDatabase().execute(statement, values);
+        return statement.pointer.safeRun((driver, handle) -> {
+            try {
+                return switch (driver.column_type(handle, 0)) {
+                    case Codes.SQLITE_NULL -> null;
+                    case Codes.SQLITE_INTEGER -> (Object) driver.column_long(handle, 0);
+                    case Codes.SQLITE_FLOAT -> (Object) driver.column_double(handle, 0);
+                    default -> driver.column_text(handle, 0);
+                };
+            } finally {
+                driver.reset(handle);
+            }
+        });
     }
 
     /** Returns the first value of the first row. */
@@ -194,6 +240,10 @@ final class Database implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
-        connection.close();
+        try {
+            connection.close();
+        } finally {
+            afterClose.run();
+        }
     }
 }

@@ -15,10 +15,13 @@ final class DeferredKeys extends Collation {
     private final Database db;
     private boolean compared;
 
-    /** Foreign keys must still be off. */
     DeferredKeys(Database db) throws SQLException {
         this.db = db;
         Collation.create(db.connection, "zab_local_probe", this);
+    }
+
+    /** Foreign keys must be off. */
+    void createTables() throws SQLException {
         db.execute("""
                 CREATE TEMP TABLE zab_local_parent (name TEXT COLLATE zab_local_probe PRIMARY KEY) WITHOUT ROWID;
                 CREATE TEMP TABLE zab_local_child (name TEXT REFERENCES zab_local_parent (name) DEFERRABLE INITIALLY DEFERRED);

@@ -117,6 +117,16 @@ record ExistingFile(Path file) implements Snapshot {
     }
 
     private void checkRows(Database db) throws SQLException {
+        boolean hasRows = false;
+        for (String table : db.column(
+                "SELECT name FROM pragma_table_list WHERE type IN ('table', 'shadow') AND name NOT GLOB 'sqlite_*' AND (type = 'table' OR name GLOB '*_content')")) {
+            hasRows |= db.number("SELECT 1 FROM " + SqlText.quote(table)) == 1;
+        }
+        if (!hasRows) {
+            LOG.warn(
+                    "{} has no rows, so the cluster starts empty. Check that it is the right file",
+                    file.toAbsolutePath());
+        }
         for (String[] table : db.rows("SELECT name, rootpage FROM sqlite_schema WHERE type = 'table'")) {
             // This also fails for a virtual table whose extension is missing.
             String rowid = db.rowidOf(table[0]);

@@ -52,6 +52,14 @@ final class Failures {
         return unknown.lookingAt() ? Integer.parseInt(unknown.group(1)) & 0xFF : failure.getErrorCode();
     }
 
+    static boolean mayBeOfTemporaryFile(Throwable failure) {
+        return Stream.of(
+                        SQLiteErrorCode.SQLITE_FULL,
+                        SQLiteErrorCode.SQLITE_CANTOPEN,
+                        SQLiteErrorCode.SQLITE_IOERR_GETTEMPPATH)
+                .anyMatch(code -> has(failure, code));
+    }
+
     static boolean has(Throwable failure, SQLiteErrorCode code) {
         return causes(failure)
                 .anyMatch(cause -> cause instanceof SQLiteException sqlite && sqlite.getResultCode() == code);

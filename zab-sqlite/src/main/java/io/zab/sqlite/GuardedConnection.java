@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
 
 /**
  * Lends a connection to the application for one command or query. The driver's objects stay behind proxies, so all SQL and all errors pass
@@ -37,12 +39,22 @@ abstract class GuardedConnection {
         }
     }
 
+    interface Call {
+        @Nullable
+        Object run() throws SQLException;
+    }
+
+    final Database db;
     final Connection lent;
 
     /** False under the rules of the constructor with a list, which its commands keep for ever. */
     final boolean plain;
 
     private final Set<AutoCloseable> unclosed = new LinkedHashSet<>();
+
+    /** The statements and result sets that may hold a view. */
+    private final Set<Handle> cursors = new LinkedHashSet<>();
+
     private final GeneratedKeys keys = new GeneratedKeys();
     private int savepoints;
     private int rollbacks;
@@ -50,17 +62,32 @@ abstract class GuardedConnection {
     private boolean ended;
 
     GuardedConnection(Database db, boolean plain) {
+        this.db = db;
         this.plain = plain;
         this.lent = (Connection) new Handle(db.connection, null, List.of()).as(Connection.class);
     }
 
-    /** Throws if the statement must not be prepared. */
-    abstract void admit(SqlText statement) throws SQLException;
+    /** Throws if the statement must not be prepared. With {@code again}, it was admitted before under the same schema. */
+    abstract void admit(SqlText statement, boolean again) throws SQLException;
 
     /** Throws if the command or query can no longer succeed. */
     abstract void requireUsable() throws SQLException;
 
     abstract void onFailure(Throwable failure);
+
+    /** @param statement null for a batch of several texts */
+    void beforeExecute(@Nullable SqlText statement) {}
+
+    /** Surrounds each call of the application, outside the monitor. */
+    @Nullable
+    Object around(String method, Object[] args, Call call) throws SQLException {
+        return call.run();
+    }
+
+    void onUseAfterEnd() throws SQLException {
+        // An SQLException would reject the command, but not on a node that has just restarted.
+        throw new UseAfterEnd();
+    }
 
     void onExecuted(SqlText statement) throws SQLException {}
 
@@ -84,19 +111,60 @@ abstract class GuardedConnection {
         }
     }
 
-    private synchronized void end() {
+    final synchronized void end() {
         ended = true;
         for (AutoCloseable each : unclosed) {
             try {
-                each.close();
+                if (each instanceof KeptStatement kept) {
+                    db.statements.give(kept);
+                } else {
+                    each.close();
+                }
             } catch (Exception e) {
                 onFailure(e);
             }
         }
+        unclosed.clear();
+        cursors.clear();
+    }
+
+    final synchronized boolean isUnused() {
+        return cursors.isEmpty() && unclosed.stream().noneMatch(Statement.class::isInstance);
+    }
+
+    final synchronized int cursors() {
+        return cursors.size();
+    }
+
+    final synchronized void closeCursors() throws SQLException {
+        for (Handle cursor : cursors) {
+            if (cursor.target instanceof Statement statement && !((CoreStatement) statement).pointer.isClosed()) {
+                statement.getMoreResults();
+                ((CoreStatement) statement).pointer.safeRunInt(DB::reset);
+            } else if (cursor.target instanceof ResultSet rows) {
+                rows.close();
+            }
+        }
+        cursors.clear();
+    }
+
+    static <T> T unwrap(Object wrapper, Class<T> type) throws SQLException {
+        if (!type.isInstance(wrapper)) {
+            throw SqlRules.refusal(
+                    "unwrap(" + type.getName() + ")", "the driver's own API is not replicated. Use JDBC");
+        }
+        return type.cast(wrapper);
     }
 
     private final class Handle implements InvocationHandler {
-        private final Object target;
+        private Object target;
+
+        /** The statement that this object belongs to, or itself. */
+        private Handle owner = this;
+
+        /** Whether the cache has got this statement back. */
+        private boolean released;
+
         private final @Nullable Object parent;
         private final int rollbacksBefore = rollbacks;
         private final int writesBefore = writes;
@@ -116,13 +184,21 @@ abstract class GuardedConnection {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws SQLException {
             Object[] args = given == null ? NO_ARGUMENTS : given;
+            return around(method.getName(), args, () -> dispatch(proxy, method, args));
+        }
+
+        private @Nullable Object dispatch(Object proxy, Method method, Object[] args) throws SQLException {
             synchronized (GuardedConnection.this) {
+                if (owner.released && !ended) {
+                    KeptStatement closed = db.statements.closed();
+                    target = target instanceof Statement ? closed : closed.resultSet();
+                }
                 return switch (method.getName()) {
                     case "equals" -> proxy == args[0];
                     case "hashCode" -> System.identityHashCode(proxy);
                     case "toString" -> "zab-sqlite " + target.getClass().getSimpleName();
                     case "isClosed" -> ended ? Boolean.TRUE : call(method, args);
-                    case "close" -> !ended && unclosed.remove(target) ? call(method, args) : null;
+                    case "close" -> close(method, args);
                     case "isWrapperFor" -> ((Class<?>) args[0]).isInstance(proxy);
                     case "unwrap" -> unwrap(proxy, (Class<?>) args[0]);
                     case "getConnection" -> lent;
@@ -136,18 +212,21 @@ abstract class GuardedConnection {
             }
         }
 
-        private Object unwrap(Object proxy, Class<?> type) throws SQLException {
-            if (!type.isInstance(proxy)) {
-                throw SqlRules.refusal(
-                        "unwrap(" + type.getName() + ")", "the driver's own API is not replicated. Use JDBC");
+        private @Nullable Object close(Method method, Object[] args) throws SQLException {
+            cursors.remove(owner);
+            if (ended || !unclosed.remove(target)) {
+                return null;
             }
-            return proxy;
+            if (target instanceof KeptStatement kept) {
+                released = true;
+                unclosed.remove(kept.resultSet());
+            }
+            return call(method, args);
         }
 
         private @Nullable Object use(Object proxy, Method method, Object[] args) throws SQLException {
             if (ended) {
-                // An SQLException would reject the command, but not on a node that has just restarted.
-                throw new UseAfterEnd();
+                onUseAfterEnd();
             }
             requireUsable();
             String name = method.getName();
@@ -178,6 +257,9 @@ abstract class GuardedConnection {
                 }
             }
             boolean executes = name.startsWith("execute");
+            if (name.equals("prepareStatement")) {
+                return prepare(method, args);
+            }
             if ((executes || name.startsWith("prepare") || name.equals("addBatch")) && args.length > 0) {
                 args[0] = admitAll(name, Objects.requireNonNullElse((String) args[0], ""));
                 if (statements.size() > 1) {
@@ -190,20 +272,22 @@ abstract class GuardedConnection {
                     if (!statement.verb().equals("SELECT")) {
                         writes++;
                         onWritten(statement.sql());
+                        if (target instanceof KeptStatement kept) {
+                            kept.forEachParameter(GuardedConnection.this::onWritten);
+                        }
                     }
                 }
-            } else if (args.length > 1
-                    && name.startsWith("set")
-                    && target instanceof PreparedStatement
-                    && !statements.isEmpty()
-                    && !statements.get(0).verb().equals("SELECT")) {
-                onWritten(args[0]);
-                onWritten(args[1]);
+                beforeExecute(statements.isEmpty() || !batch.isEmpty() ? null : statements.get(0));
             }
             if (name.equals("addBatch") && args.length > 0) {
                 batch.addAll(statements);
             }
             Object result = call(method, args);
+            if (executes) {
+                cursors.add(this);
+            } else if (name.equals("next") && Boolean.FALSE.equals(result)) {
+                cursors.remove(owner);
+            }
             if (executes && !statements.isEmpty()) {
                 onExecuted(statements.get(0));
             }
@@ -212,13 +296,43 @@ abstract class GuardedConnection {
             } else if (AutoCloseable.class.isAssignableFrom(method.getReturnType())) {
                 unclosed.add((AutoCloseable) result);
             }
-            return new Handle(
-                            result,
-                            proxy,
-                            name.startsWith("prepare") || (result instanceof ResultSet && target instanceof Statement)
-                                    ? statements
-                                    : List.of())
-                    .as(method.getReturnType());
+            Handle child = new Handle(
+                    result, proxy, result instanceof ResultSet && target instanceof Statement ? statements : List.of());
+            if (target instanceof Statement || target instanceof ResultSet) {
+                child.owner = owner;
+            } else if (result instanceof ResultSet) {
+                cursors.add(child);
+            }
+            return child.as(method.getReturnType());
+        }
+
+        private Object prepare(Method method, Object[] args) throws SQLException {
+            String source = Objects.requireNonNullElse((String) args[0], "");
+            // With more arguments, the driver must check the kind of cursor.
+            KeptStatement kept = args.length <= 2
+                            || (args[1].equals(ResultSet.TYPE_FORWARD_ONLY)
+                                    && args[2].equals(ResultSet.CONCUR_READ_ONLY)
+                                    && args.length == 3)
+                    ? db.statements.take(source)
+                    : null;
+            if (kept != null) {
+                admit(kept.text, true);
+            } else {
+                String compiled = admitAll(method.getName(), source);
+                args[0] = compiled;
+                if (args.length > 2) {
+                    ((Statement) Objects.requireNonNull(call(method, args))).close();
+                }
+                try {
+                    kept = new KeptStatement(db.connection, source, statements.get(0), compiled);
+                } catch (SQLException e) {
+                    onFailure(e);
+                    onFailedSql(statements.get(0), null, e);
+                    throw e;
+                }
+            }
+            unclosed.add(kept);
+            return new Handle(kept, lent, List.of(kept.text)).as(PreparedStatement.class);
         }
 
         private Number updateEach(Statement proxy, Method method) throws SQLException {
@@ -236,7 +350,7 @@ abstract class GuardedConnection {
             SqlText text = SqlText.of(sql);
             statements = text.statements();
             for (SqlText statement : statements) {
-                admit(statement);
+                admit(statement, false);
             }
             if (statements.size() != 1 && !method.endsWith("Update")) {
                 throw SqlRules.refusal(
@@ -249,6 +363,10 @@ abstract class GuardedConnection {
         private @Nullable Object call(Method method, Object[] args) throws SQLException {
             try {
                 keys.beforeCall(target, method.getName());
+                if (target instanceof KeptStatement kept && method.getName().equals("close")) {
+                    db.statements.give(kept);
+                    return null;
+                }
                 Object result = method.invoke(target, args);
                 keys.afterCall(target, method.getName());
                 return result;
@@ -266,6 +384,9 @@ abstract class GuardedConnection {
                             "SQLite cannot continue it. Read its rows first");
                 }
                 onFailure(cause);
+                if (target instanceof KeptStatement kept) {
+                    kept.failed = true;
+                }
                 if (!(target instanceof Connection) || method.getName().startsWith("prepare")) {
                     Object column = target instanceof ResultSet && args.length > 0 ? args[0] : null;
                     (method.getName().endsWith("Batch") && !batch.isEmpty() ? batch : statements)

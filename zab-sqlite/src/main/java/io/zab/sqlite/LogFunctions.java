@@ -7,8 +7,11 @@ import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
@@ -26,6 +29,7 @@ final class LogFunctions implements AutoCloseable {
     private static final int RANDOM_BYTES_MAX = 16 << 20;
 
     private final Database db;
+    private final Consumer<String> onClockRead;
 
     private final MessageDigest sha256 = sha256();
 
@@ -37,12 +41,24 @@ final class LogFunctions implements AutoCloseable {
     private long randomBlocks;
     private long changesBefore;
     private long clockReads;
+    private @Nullable String now;
 
-    LogFunctions(Database db) throws SQLException {
+    /** @param onClockRead receives the name of a time function that was asked for the present time */
+    LogFunctions(Database db, Consumer<String> onClockRead) throws SQLException {
+        this.onClockRead = onClockRead;
         this.db = db;
 
         for (String name : TIME_FUNCTIONS) {
-            define(name, name.equals("timediff") ? 2 : -1, Function.FLAG_DETERMINISTIC, args -> time(name, args));
+            Map<Integer, String> queries = new HashMap<>();
+            define(name, name.equals("timediff") ? 2 : -1, Function.FLAG_DETERMINISTIC, args -> {
+                replaceClock(name, args);
+                return calculate(
+                        queries.computeIfAbsent(
+                                args.size(),
+                                count -> "SELECT " + name + "(" + String.join(",", Collections.nCopies(count, "?"))
+                                        + ")"),
+                        args);
+            });
         }
         define("current_date", 0, 0, args -> now().substring(0, 10));
         define("current_time", 0, 0, args -> now().substring(11, 19));
@@ -60,13 +76,21 @@ final class LogFunctions implements AutoCloseable {
                 1,
                 0,
                 args -> randomBytes(
-                        calculate("CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
+                        calculate("SELECT CAST(? AS INTEGER)", args) instanceof Number size ? size.longValue() : 1));
         define("total_changes", 0, 0, args -> db.connection.getDatabase().total_changes() - changesBefore);
         for (String name : UNBOUNDED) {
             define(name, 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
                 throw SqlRules.refusal(name + "()", "it could exhaust every node's memory. Use printf()");
             });
         }
+        define("rightstr", 2, Function.FLAG_DETERMINISTIC | JavaFunction.ALL_ENCODINGS, args -> {
+            if (args.get(0) != null
+                    && calculate("SELECT CAST(?2 AS INTEGER)", args) instanceof Number length
+                    && length.intValue() < 0) {
+                throw SqlRules.refusal("rightstr() with the length " + length, "it is negative. Use substr()");
+            }
+            return calculate("SELECT rightstr(?, ?)", args);
+        });
         for (String name : REFUSED) {
             define(name, -1, 0, args -> {
                 throw SqlRules.refusal(name + "()", "it may differ between nodes. Use it only in a query");
@@ -91,6 +115,7 @@ final class LogFunctions implements AutoCloseable {
     /** Starts a command, for which {@code script} is 0, or one of the scripts that share an activation. */
     void begin(Transaction transaction, int script) throws SQLException {
         zxid = transaction.zxid().value();
+        now = millis == transaction.leaderTime().toEpochMilli() ? now : null;
         millis = transaction.leaderTime().toEpochMilli();
         randomBlocks = (long) script << 40;
         changesBefore = db.connection.getDatabase().total_changes();
@@ -103,17 +128,22 @@ final class LogFunctions implements AutoCloseable {
     }
 
     private String now() {
-        return Instant.ofEpochMilli(millis).toString();
+        if (now == null) {
+            now = Instant.ofEpochMilli(millis).toString();
+        }
+        return now;
     }
 
-    private @Nullable Object time(String name, List<@Nullable Object> args) throws SQLException {
+    private void replaceClock(String name, List<@Nullable Object> args) throws SQLException {
         int first = name.equals("strftime") ? 1 : 0;
         boolean hasModifiers = !name.equals("timediff");
         if (args.size() == first) {
             args.add("now");
         }
         for (int i = first; i < args.size(); i++) {
-            String word = args.get(i) instanceof String text ? text.split("\0", 2)[0].toLowerCase(Locale.ROOT) : "";
+            String word = args.get(i) instanceof String text && !text.isEmpty() && text.charAt(0) > '9'
+                    ? text.split("\0", 2)[0].toLowerCase(Locale.ROOT)
+                    : "";
             if (i > first && hasModifiers) {
                 if (word.equals("localtime") || word.equals("utc")) {
                     throw SqlRules.refusal(
@@ -122,20 +152,20 @@ final class LogFunctions implements AutoCloseable {
                 }
             } else if (word.equals("now") || word.equals("subsec") || word.equals("subsecond")) {
                 clockReads++;
+                onClockRead.accept(name);
                 args.set(i, now());
                 if (hasModifiers && !word.equals("now")) {
                     args.add("subsec");
                 }
             }
         }
-        return calculate(name + "(" + String.join(",", Collections.nCopies(args.size(), "?")) + ")", args);
     }
 
-    private @Nullable Object calculate(String expression, List<@Nullable Object> args) throws SQLException {
+    private @Nullable Object calculate(String query, List<@Nullable Object> args) throws SQLException {
         if (calculator == null) {
             calculator = Database.inMemory();
         }
-        return calculator.value("SELECT " + expression, args.toArray());
+        return calculator.calculate(query, args.toArray());
     }
 
     /** Every release must compute the same bytes, because it replays the log of earlier ones. */

@@ -34,8 +34,10 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
                 Migrations.createTables(db);
             }
             migrations.verify(db);
-            return new OpenDatabase(
-                    folder, new Writer(db), new Readers(file, functions), new WriteAheadLog(db, folder));
+            Writer writer = new Writer(db);
+            WriteAheadLog wal = new WriteAheadLog(db, folder);
+            writer.beforeWrite = wal::beforeWrite;
+            return new OpenDatabase(folder, writer, new Readers(file, functions, wal), wal);
         } catch (Throwable t) {
             try (db) {
                 throw t;
@@ -44,17 +46,31 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
     }
 
     Database view() throws SQLException {
-        return Database.view(folder.resolve(Database.FILE), writer.db.setup());
+        Database view = Database.view(folder.resolve(Database.FILE), writer.db.setup());
+        wal.countCopies(1);
+        view.afterClose = () -> wal.countCopies(-1);
+        return view;
+    }
+
+    void commit(byte[] bookmark) throws IOException, SQLException {
+        if (writer.commit(bookmark)) {
+            readers.onSchemaChange();
+        }
+        if (wal.afterCommit()) {
+            readers.revokeOverdue(true);
+        }
     }
 
     <T extends @Nullable Object> T read(Sqlite.Query<T> query) throws SQLException {
         if (!writer.hasUncommittedCommandsOfThisThread()) {
-            return readers.run(query, () -> false);
+            return readers.run(query, () -> false, writer.isOnApplyThread() ? 0 : Sqlite.WAL_WAIT_NANOS);
         }
         writer.db.execute("PRAGMA query_only = ON");
         try {
-            return readers.runOn(writer.db, query, () -> false);
+            writer.db.statements.setSuspended(true); // The statements of commands follow other rules.
+            return new Reader(readers, writer.db, 0, () -> false).lendTo(query);
         } finally {
+            writer.db.statements.setSuspended(false);
             writer.db.execute("PRAGMA query_only = OFF");
         }
     }

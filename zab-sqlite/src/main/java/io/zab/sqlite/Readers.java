@@ -1,45 +1,95 @@
 package io.zab.sqlite;
 
-import io.zab.QueryView;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.ProgressHandler;
 
-/** A pool of read-only connections. The node bounds it by {@link QueryView#OPEN_MAX}, and ends all queries before the close. Thread-safe. */
+/** A pool of read-only connections. Thread-safe. */
 final class Readers implements AutoCloseable {
-    private static final int STEPS_PER_POLL = 1_000;
+    private static final int IDLE_MAX = 64;
+
+    /** Limits the connections of data sources. The node limits its queries itself. */
+    static final int LENT_MAX = 256;
+
     private static final long SCHEMA_POLL_MILLIS = 20;
 
+    final WriteAheadLog wal;
     private final Path file;
-    private final Deque<Database> idle = new ConcurrentLinkedDeque<>();
-
     private final Database.Setup functions;
+
+    // Guarded by this.
+    private final Deque<Database> idle = new ArrayDeque<>();
+    private final Set<Reader> lent = new HashSet<>();
+    private long schemaChanges;
+
+    private volatile boolean closed;
 
     /** See {@link GuardedConnection#plain}. */
     volatile boolean plain;
 
-    Readers(Path file, Database.Setup functions) {
-        this.functions = functions;
+    Readers(Path file, Database.Setup functions, WriteAheadLog wal) {
         this.file = file;
+        this.functions = functions;
+        this.wal = wal;
     }
 
-    <T extends @Nullable Object> T run(Sqlite.Query<T> query, BooleanSupplier cancelled) throws SQLException {
-        Database pooled = idle.pollFirst();
-        Database db = pooled != null ? pooled : Database.readOnly(file).with(functions);
-        try {
-            db.beginRead();
-            T result = runOn(db, query, cancelled);
-            db.update("ROLLBACK");
-            idle.addFirst(db);
-            return result;
-        } catch (Throwable t) {
-            try (db) {
-                throw t;
+    /** @param waitNanos how long it may wait for the WAL to be reset */
+    <T extends @Nullable Object> T run(Sqlite.Query<T> query, BooleanSupplier cancelled, long waitNanos)
+            throws SQLException {
+        try (Reader reader = lend(cancelled)) {
+            reader.beginView(true, waitNanos);
+            return reader.lendTo(query);
+        }
+    }
+
+    synchronized Reader lend(BooleanSupplier cancelled) throws SQLException {
+        if (closed) {
+            throw new SQLTransientConnectionException("The node has closed or replaced its database. Try again");
+        }
+        Database db = idle.isEmpty() ? Database.readOnly(file).with(functions).cancellable() : idle.removeFirst();
+        Reader reader = new Reader(this, db, schemaChanges, cancelled);
+        lent.add(reader);
+        return reader;
+    }
+
+    synchronized void takeBack(Reader reader, boolean healthy) throws SQLException {
+        lent.remove(reader);
+        if (healthy && !closed && reader.schemaChanges == schemaChanges && idle.size() < IDLE_MAX) {
+            idle.addFirst(reader.db);
+        } else {
+            reader.db.close();
+        }
+    }
+
+    synchronized boolean isFull() {
+        return lent.size() >= LENT_MAX;
+    }
+
+    private synchronized List<Reader> lent() {
+        return List.copyOf(lent);
+    }
+
+    /** Takes back the connections that a data source has lent for too long, or only those with a view. */
+    void revokeOverdue(boolean onlyViews) throws SQLException {
+        for (Reader reader : lent()) {
+            if (reader.isOverdue() && (reader.hasView() || !onlyViews)) {
+                reader.close();
             }
+        }
+    }
+
+    /** Drops the kept statements and statistics. */
+    synchronized void onSchemaChange() throws SQLException {
+        schemaChanges++;
+        while (!idle.isEmpty()) {
+            idle.remove().close();
         }
     }
 
@@ -49,62 +99,23 @@ final class Readers implements AutoCloseable {
                 db -> db.createStatement()
                         .executeQuery("SELECT 1 FROM zab_scripts")
                         .next(),
-                cancelled)) {
+                cancelled,
+                0)) {
             Thread.sleep(SCHEMA_POLL_MILLIS);
         }
     }
 
-    <T extends @Nullable Object> T runOn(Database db, Sqlite.Query<T> query, BooleanSupplier cancelled)
-            throws SQLException {
-        ProgressHandler.setHandler(db.connection, STEPS_PER_POLL, new ProgressHandler() {
-            @Override
-            protected int progress() {
-                return cancelled.getAsBoolean() ? 1 : 0;
-            }
-        });
-        try {
-            return new ReadGuard(db, plain, cancelled).lendTo(query);
-        } finally {
-            ProgressHandler.clearHandler(db.connection);
-        }
+    boolean isClosed() {
+        return closed;
     }
 
+    /** Interrupts the SQL of data sources. The node has ended its own queries. */
     @Override
     public void close() throws SQLException {
-        for (Database db = idle.poll(); db != null; db = idle.poll()) {
-            db.close();
+        closed = true;
+        for (Reader reader : lent()) {
+            reader.close();
         }
-    }
-
-    private static final class ReadGuard extends GuardedConnection {
-        private final BooleanSupplier cancelled;
-        private @Nullable Throwable failure;
-
-        ReadGuard(Database db, boolean plain, BooleanSupplier cancelled) {
-            super(db, plain);
-            db.onCallbackFailure = thrown -> failure = thrown;
-            this.cancelled = cancelled;
-        }
-
-        @Override
-        void admit(SqlText statement) throws SQLException {
-            SqlRules.checkRead(statement);
-        }
-
-        @Override
-        void requireUsable() throws SQLException {
-            if (failure != null) {
-                throw new SQLException("The query may have lost its view after " + failure + ". Run it again", failure);
-            } else if (cancelled.getAsBoolean()) {
-                throw new SQLException("The query was cancelled");
-            }
-        }
-
-        @Override
-        void onFailure(Throwable thrown) {
-            if (Failures.isLocal(thrown)) {
-                failure = thrown;
-            }
-        }
+        onSchemaChange();
     }
 }

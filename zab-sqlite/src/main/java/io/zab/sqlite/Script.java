@@ -75,7 +75,7 @@ final class Script {
                 restoreKeys();
             }
             try {
-                command.admit(statement);
+                command.admit(statement, false);
                 if (keysOff
                         && RENAME_TABLE.matcher(statement.keywords()).find()
                         && db.number("PRAGMA legacy_alter_table") == 1) {

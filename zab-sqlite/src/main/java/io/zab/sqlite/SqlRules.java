@@ -26,6 +26,7 @@ final class SqlRules {
             "FOREIGN_KEY_CHECK");
     private static final Pattern PRAGMA =
             Pattern.compile("\\s*PRAGMA\\s+(?:MAIN\\s*\\.\\s*)?(\\w+)\\s*([=(].*)?", Pattern.DOTALL);
+    private static final Pattern WRITE = Pattern.compile("\\b(INTO|UPDATE|DELETE)\\b");
     private static final Pattern ON = Pattern.compile("\\W*(ON|1|TRUE|YES)[\\s)]*");
     private static final Pattern TO_SAVEPOINT = Pattern.compile("\\s*ROLLBACK\\s+(TRANSACTION\\s+)?TO\\b");
     private static final Pattern TEMPORARY = Pattern.compile(
@@ -141,7 +142,8 @@ final class SqlRules {
     /** Throws if the statement could end a query's transaction, or change its pooled connection. */
     static void checkRead(SqlText statement) throws SQLException {
         boolean reads = switch (statement.verb()) {
-            case "SELECT", "VALUES", "WITH" -> true;
+            case "SELECT", "VALUES" -> true;
+            case "WITH" -> !WRITE.matcher(statement.keywords()).find();
             case "EXPLAIN" -> !statement.keywords().contains("PRAGMA");
             case "PRAGMA" -> {
                 Matcher pragma = pragma(statement);

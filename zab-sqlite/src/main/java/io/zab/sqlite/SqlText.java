@@ -11,11 +11,15 @@ import java.util.regex.Pattern;
  * @param keywords has spaces for comments, and {@code #} for all that is quoted
  * @param names is like {@code keywords}, but shows a quoted word, because SQLite accepts even a string as a name
  */
-record SqlText(String sql, String keywords, String names) {
+record SqlText(String sql, String keywords, String names, String verb) {
     private static final Pattern TRIGGER = Pattern.compile("\\s*CREATE\\s+(TEMP\\w*\\s+)?TRIGGER\\b");
     private static final Pattern ROLLBACK_ACTION =
             Pattern.compile("\\b(?:(?:(?:INSERT|UPDATE)\\s+OR|ON\\s+CONFLICT)\\s+|RAISE\\s*\\(\\s*)(ROLLBACK)\\b");
     private static final char BYTE_ORDER_MARK = 0xFEFF;
+
+    private SqlText(String sql, String keywords, String names) {
+        this(sql, keywords, names, firstWord(keywords.stripLeading()));
+    }
 
     static SqlText of(String sql) {
         char[] keywords = new char[sql.length()];
@@ -95,8 +99,7 @@ record SqlText(String sql, String keywords, String names) {
                 .replaceAll("[\\s\\p{Cc}]+", " ");
     }
 
-    String verb() {
-        String text = keywords.stripLeading();
+    private static String firstWord(String text) {
         return text.substring(0, endOfWord(text, 0));
     }
 

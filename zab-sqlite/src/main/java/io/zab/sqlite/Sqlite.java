@@ -11,6 +11,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Queries a {@link SqliteStateMachine}, and moves ordinary SQLite files in and out. */
@@ -26,7 +28,24 @@ public final class Sqlite {
         T run(Connection db) throws SQLException;
     }
 
+    /** How long a query without its own deadline may wait for a reset of the WAL. */
+    static final long WAL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private Sqlite() {}
+
+    /**
+     * Returns read-only connections whose SQL runs on the caller's thread. Each sees all writes that were acknowledged before it was
+     * obtained. It needs no pool. A transaction or an open result set sees one commit, for 30 s or its first statement's query timeout.
+     * Without a quorum, or while the node replaces its database, a call throws {@link java.sql.SQLTransientException}.
+     */
+    public static DataSource dataSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount) {
+        return new ReadSource(Objects.requireNonNull(mount, "mount"), false);
+    }
+
+    /** Like {@link #dataSource}, with the guarantees of {@link Mount#readLocal}: it needs no quorum, and may be stale. */
+    public static DataSource localDataSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount) {
+        return new ReadSource(Objects.requireNonNull(mount, "mount"), true);
+    }
 
     /**
      * Runs a linearizable query beside later commands, with the node's default deadline. The deadline or a cancellation interrupts its SQL.
@@ -36,16 +55,17 @@ public final class Sqlite {
      */
     public static <T extends @Nullable Object> CompletableFuture<T> query(
             Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, Query<T> query) {
-        return mount.query(opener(query));
+        return mount.query(opener(query, WAL_WAIT_NANOS));
     }
 
     /** Like {@link #query(Mount, Query)}, with its own deadline. */
     public static <T extends @Nullable Object> CompletableFuture<T> query(
             Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, Query<T> query, Duration deadline) {
-        return mount.query(opener(query), deadline);
+        return mount.query(opener(query, TimeUnit.NANOSECONDS.convert(deadline) / 3), deadline);
     }
 
-    private static <T extends @Nullable Object> QueryView.Opener<SqliteStateMachine<?, ?>, T> opener(Query<T> query) {
+    private static <T extends @Nullable Object> QueryView.Opener<SqliteStateMachine<?, ?>, T> opener(
+            Query<T> query, long waitNanos) {
         Objects.requireNonNull(query, "query");
         return machine -> {
             // A later commit is as linearizable as this one, so the apply thread need not fix the view.
@@ -55,7 +75,7 @@ public final class Sqlite {
                 if (!hasSchema) {
                     readers.awaitSchema(cancelled);
                 }
-                return readers.run(query, cancelled);
+                return readers.run(query, cancelled, waitNanos);
             };
         };
     }

@@ -110,7 +110,6 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
             return result;
         } catch (SQLException e) {
             review(run, transaction);
-            thrown = run.thrown;
             if (thrown instanceof CommandRejectedException own) {
                 throw own;
             }
@@ -119,7 +118,9 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     }
 
     /** Stops the node if a command has used a script too early, and warns of other mistakes. */
-    private void review(Writer.Command run, Transaction transaction) {
+    private void review(Writer.Command first, Transaction transaction) {
+        Writer.Command run = Objects.requireNonNullElse(first.repeat, first);
+        thrown = run.thrown;
         for (EarlyUse use : run.failedSql.values()) {
             // Under the rules of a list, a command may catch such an error and go on.
             if (run.plain
@@ -208,8 +209,7 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     @Override
     public final void commit(byte[] bookmark) throws IOException {
         try {
-            opened().writer().commit(bookmark);
-            opened().wal().afterCommit();
+            opened().commit(bookmark);
         } catch (SQLException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -264,18 +264,31 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
 
     @Override
     public final Snapshot replicaContents() {
+        return onView((view, out) -> new Contents(view, out, null).write());
+    }
+
+    @Override
+    public final Snapshot integrityCheck() {
+        return onView(Integrity::check);
+    }
+
+    private interface ViewWriter {
+        void write(Database view, DataOutputStream out) throws IOException, SQLException;
+    }
+
+    private Snapshot onView(ViewWriter writer) {
         Database view;
         try {
             view = opened().view();
         } catch (SQLException e) {
-            // This fails one comparison instead of the node.
+            // This fails one comparison or backup instead of the node.
             return out -> {
                 throw new IOException(e.getMessage(), e);
             };
         }
         return out -> {
             try (view) {
-                new Contents(view, out, null).write();
+                writer.write(view, out);
             } catch (SQLException e) {
                 throw new IOException(e.getMessage(), e);
             }

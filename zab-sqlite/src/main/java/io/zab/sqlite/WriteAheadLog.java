@@ -6,6 +6,9 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Makes SQLite's WAL durable on request, and keeps it small.
@@ -15,9 +18,8 @@ import java.sql.SQLException;
  */
 final class WriteAheadLog implements Closeable {
     private static final long KEPT_BYTES = 8 << 20;
-    private static final long LARGE_BYTES = 32 << 20;
-    private static final long BYTES_PER_MILLI_OF_WAIT = 256 << 10;
-    private static final long WAIT_MILLIS_MAX = 1_000;
+    private static final long LARGE_BYTES = 64 << 20;
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final Database db;
     private final Path folder;
@@ -25,7 +27,25 @@ final class WriteAheadLog implements Closeable {
     /** It stays open, so it also reports a write error that SQLite's automatic checkpoint has ignored. An interrupt does not close it. */
     private final AsynchronousFileChannel file;
 
-    private long truncateAbove = LARGE_BYTES;
+    private volatile boolean writing;
+
+    // Guarded by this.
+    /** When each open query began, oldest first. */
+    private final Map<Object, Long> queries = new LinkedHashMap<>();
+
+    /** The open views of copies and scans, for which no query waits. */
+    private int copies;
+
+    /** The longest query that has ended since the WAL was last small. */
+    private long longestNanos;
+
+    private long bytes;
+    private long checkpointedAt;
+
+    /** Above this size the next reset is tried, after a reader in another process has prevented one. */
+    private long retryAbove;
+
+    private boolean automatic = true;
 
     WriteAheadLog(Database db, Path folder) throws IOException {
         this.db = db;
@@ -56,22 +76,103 @@ final class WriteAheadLog implements Closeable {
         }
     }
 
-    /** Overlapping queries keep SQLite from ever reusing the WAL, unless the writer waits for them. */
-    void afterCommit() throws IOException, SQLException {
-        long bytes = file.size();
-        if (bytes <= LARGE_BYTES) {
-            truncateAbove = LARGE_BYTES;
-        } else if (bytes > truncateAbove) {
-            int usual = db.connection.getBusyTimeout();
-            db.connection.setBusyTimeout((int) Math.min(WAIT_MILLIS_MAX, bytes / BYTES_PER_MILLI_OF_WAIT));
-            db.execute("PRAGMA main.wal_checkpoint(TRUNCATE)");
-            db.connection.setBusyTimeout(usual);
-            truncateAbove = file.size() * 3 / 2;
+    /** Keeps other threads from using the writer's connection until {@link #afterCommit}. */
+    synchronized void beforeWrite() {
+        writing = true;
+    }
+
+    boolean isWriting() {
+        return writing;
+    }
+
+    /** Returns whether the WAL is large. */
+    boolean afterCommit() throws IOException, SQLException {
+        long size = file.size();
+        boolean copiesPages;
+        synchronized (this) {
+            bytes = size;
+            resetIfUnread();
+            copiesPages = bytes > checkpointedAt + KEPT_BYTES;
+            checkpointedAt = copiesPages ? bytes : checkpointedAt;
+            if (automatic != (bytes <= KEPT_BYTES)) {
+                // Beside an old view, SQLite would sort the whole WAL at each commit.
+                automatic = !automatic;
+                db.execute("PRAGMA wal_autocheckpoint = " + (automatic ? 1000 : 0));
+            }
+            if (automatic) {
+                longestNanos = 0;
+                checkpointedAt = 0;
+                retryAbove = 0;
+            }
+        }
+        if (copiesPages) {
+            db.execute("PRAGMA main.wal_checkpoint(PASSIVE)"); // New queries need not wait for this part.
+        }
+        synchronized (this) {
+            writing = false;
+            notifyAll();
+            return bytes > LARGE_BYTES;
         }
     }
 
+    private void resetIfUnread() throws IOException, SQLException {
+        if (bytes > Math.max(KEPT_BYTES, retryAbove) && queries.isEmpty() && copies == 0) {
+            int usual = db.connection.getBusyTimeout();
+            db.connection.setBusyTimeout(0);
+            try {
+                db.execute("PRAGMA main.wal_checkpoint(TRUNCATE)");
+            } finally {
+                db.connection.setBusyTimeout(usual);
+            }
+            bytes = file.size();
+            retryAbove = bytes * 3 / 2;
+        }
+    }
+
+    /**
+     * Overlapping queries keep SQLite from ever reusing the WAL. So while that is large, a new query waits for the open ones, unless one of
+     * them has already run far longer than any other.
+     */
+    synchronized void admit(Object query, long waitNanos) throws SQLException {
+        long now = System.nanoTime();
+        try {
+            for (long until = now + waitNanos;
+                    bytes > Math.max(LARGE_BYTES, retryAbove) && copies == 0 && file.isOpen();
+                    now = System.nanoTime()) {
+                long oldest =
+                        queries.isEmpty() ? now : queries.values().iterator().next();
+                long left = Math.min(until - now, oldest + Math.max(SECOND, 2 * longestNanos) - now);
+                if (left <= 0) {
+                    break;
+                } else if (queries.isEmpty() && !writing) {
+                    resetIfUnread();
+                } else {
+                    TimeUnit.NANOSECONDS.timedWait(this, left);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            throw new SQLException("Cannot read the size of the WAL: " + e, e);
+        }
+        queries.put(query, now);
+    }
+
+    synchronized void release(Object query) {
+        Long began = queries.remove(query);
+        if (began != null && bytes > KEPT_BYTES) {
+            longestNanos = Math.max(longestNanos, System.nanoTime() - began);
+            notifyAll();
+        }
+    }
+
+    synchronized void countCopies(int change) {
+        copies += change;
+    }
+
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        notifyAll();
         file.close();
     }
 }

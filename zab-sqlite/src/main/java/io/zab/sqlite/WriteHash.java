@@ -1,8 +1,6 @@
 package io.zab.sqlite;
 
 import io.zab.Zxid;
-import java.io.Closeable;
-import java.util.Date;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteJDBCLoader;
@@ -14,15 +12,14 @@ final class WriteHash {
 
     private long hash;
 
+    /** Takes null, text, a number or bytes. */
     void add(@Nullable Object input) {
         if (input instanceof byte[] blob) {
             CRC32C crc = new CRC32C();
             crc.update(blob);
             mix(crc.getValue());
-        } else if (input instanceof Number || input instanceof Date) {
-            mix(input.hashCode());
-        } else if (!(input instanceof Closeable)) { // A stream can be read only once.
-            mix(String.valueOf(input).hashCode());
+        } else {
+            mix(input == null ? -1 : input.hashCode());
         }
     }
 

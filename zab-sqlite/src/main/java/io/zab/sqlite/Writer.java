@@ -8,11 +8,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteErrorCode;
 
@@ -26,6 +26,7 @@ final class Writer implements AutoCloseable {
     private static final long REPEATABLE_BYTES_MAX = 64 << 20;
     private static final int COMMAND_OVERHEAD_BYTES = 200;
     private static final int FAILED_SQL_MAX = 1000;
+    private static final ThreadLocal<Boolean> IN_COMMAND = ThreadLocal.withInitial(() -> false);
 
     private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
 
@@ -42,6 +43,7 @@ final class Writer implements AutoCloseable {
     private record Applied(Transaction transaction, int script, boolean plain, Work<?> work) {}
 
     final Database db;
+    Runnable beforeWrite = () -> {};
     private final LogFunctions functions;
     private final DeferredKeys deferredKeys;
     private final List<Applied> uncommitted = new ArrayList<>();
@@ -50,6 +52,8 @@ final class Writer implements AutoCloseable {
     private long checksum;
     private long writesHash;
     private boolean inTransaction;
+    private boolean schemaChanged;
+    private boolean journalsInMemory;
     private @Nullable Command running;
     private volatile @Nullable Thread applyThread;
 
@@ -80,7 +84,7 @@ final class Writer implements AutoCloseable {
 
     Writer(Database db) throws SQLException {
         this.db = db;
-        functions = new LogFunctions(db);
+        functions = new LogFunctions(db, this::onClockRead);
         db.with(db.setup()); // The application may replace a function that this module refuses.
         db.onResult = result -> {
             if (running != null) {
@@ -88,7 +92,7 @@ final class Writer implements AutoCloseable {
             }
         };
         deferredKeys = new DeferredKeys(db);
-        db.execute("CREATE TEMP TABLE zab_local_reset (id INTEGER PRIMARY KEY); PRAGMA foreign_keys = ON");
+        createTemporaryTables();
         db.reloadSchema(); // It was parsed with the built-in functions.
         schema = Schema.of(db);
         checksum = db.number("SELECT checksum FROM zab_state");
@@ -108,6 +112,26 @@ final class Writer implements AutoCloseable {
         });
     }
 
+    private void createTemporaryTables() throws SQLException {
+        db.execute("PRAGMA foreign_keys = OFF");
+        deferredKeys.createTables();
+        db.execute("CREATE TEMP TABLE zab_local_reset (id INTEGER PRIMARY KEY); PRAGMA foreign_keys = ON");
+    }
+
+    private void onClockRead(String function) {
+        if (running != null) {
+            schema.timeCalls.onClockRead(function, running.executing);
+        }
+    }
+
+    static boolean isInCommand() {
+        return IN_COMMAND.get();
+    }
+
+    boolean isOnApplyThread() {
+        return Thread.currentThread().equals(applyThread);
+    }
+
     long writesHash() {
         return writesHash;
     }
@@ -118,7 +142,7 @@ final class Writer implements AutoCloseable {
 
     /** Only a simulation reads before the commit. Any other thread gets false, because it must not use this connection. */
     boolean hasUncommittedCommandsOfThisThread() {
-        if (!Thread.currentThread().equals(applyThread)) {
+        if (!isOnApplyThread()) {
             return false;
         }
         if (running != null) {
@@ -149,6 +173,11 @@ final class Writer implements AutoCloseable {
         try {
             result = command.run(work);
         } catch (Throwable e) {
+            command.onFailure(e);
+            if (moveJournalsToMemory(command)) {
+                command.repeat = new Command(command.plain);
+                return run(transaction, script, command.repeat, work);
+            }
             throw reject(command, e);
         }
         end(command);
@@ -167,6 +196,7 @@ final class Writer implements AutoCloseable {
     private void begin(Transaction transaction, int script) throws SQLException {
         if (!inTransaction) {
             applyThread = Thread.currentThread();
+            beforeWrite.run();
             db.update("BEGIN IMMEDIATE");
             inTransaction = true;
         }
@@ -175,10 +205,39 @@ final class Writer implements AutoCloseable {
         db.update("DELETE FROM zab_local_reset WHERE id = 1");
         db.update("SAVEPOINT zab_command");
         functions.begin(transaction, script);
+        schema.timeCalls.onCommand();
+    }
+
+    /**
+     * A savepoint copies each changed page to SQLite's temporary folder, which only the whole process could change. If that may be full or
+     * read-only, this undoes the command and returns true.
+     */
+    private boolean moveJournalsToMemory(Command command) {
+        Throwable cause = failure;
+        if (journalsInMemory || cause == null || !Failures.mayBeOfTemporaryFile(cause)) {
+            return false;
+        }
+        journalsInMemory = true;
+        failure = null;
+        LoggerFactory.getLogger(SqliteStateMachine.class)
+                .warn(
+                        "SQLite keeps its temporary data in memory from now on, after {}. To save memory, set SQLITE_TMPDIR to a larger folder",
+                        cause.toString());
+        try {
+            if (inTransaction) {
+                db.update("ROLLBACK");
+            }
+            db.execute("PRAGMA temp_store = MEMORY");
+            createTemporaryTables();
+            resetConnection(command);
+            repeatUncommitted(new SQLException(cause));
+            return true;
+        } catch (SQLException e) {
+            throw fail(e);
+        }
     }
 
     private SQLException reject(Command command, Throwable thrown) {
-        command.onFailure(thrown);
         requireHealthy();
         SQLException cause = Failures.unwrap(thrown);
         if (command.rejection != null && (cause == null || command.exhaustsRowids)) {
@@ -217,6 +276,7 @@ final class Writer implements AutoCloseable {
         if (uncommittedBytes > REPEATABLE_BYTES_MAX) {
             throw cause;
         }
+        db.statements.setSuspended(true); // The rollback may have changed the schema.
         long expected = checksum;
         long counted = writesHash;
         List<Applied> lost = List.copyOf(uncommitted);
@@ -243,6 +303,8 @@ final class Writer implements AutoCloseable {
     }
 
     private void resetConnection(Command command) throws SQLException {
+        db.statements.setSuspended(false);
+        schemaChanged |= command.changesSchema;
         if (command.usesPragma) {
             for (String pragma : SqlRules.COMMAND_PRAGMAS) {
                 db.execute("PRAGMA " + pragma + " = OFF");
@@ -255,8 +317,10 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    void commit(byte[] bookmark) throws SQLException {
+    /** Returns whether the schema may have changed. */
+    boolean commit(byte[] bookmark) throws SQLException {
         requireHealthy();
+        beforeWrite.run();
         if (!inTransaction && uncommittedBytes > 0) {
             throw new SQLException("SQLite has rolled back the commands since the last commit");
         }
@@ -267,6 +331,9 @@ final class Writer implements AutoCloseable {
         inTransaction = false;
         uncommitted.clear();
         uncommittedBytes = 0;
+        boolean changed = schemaChanged;
+        schemaChanged = false;
+        return changed;
     }
 
     private void requireHealthy() {
@@ -290,7 +357,7 @@ final class Writer implements AutoCloseable {
 
     /** What one command has done so far. */
     final class Command extends GuardedConnection {
-        private final Map<String, LongSummaryStatistics> changedRowids = new HashMap<>();
+        private final Map<String, ChangedRows> changedRowids = new HashMap<>();
         private final WriteHash written = new WriteHash();
         private long changedRows;
         private boolean changesSchema;
@@ -317,13 +384,20 @@ final class Writer implements AutoCloseable {
         @Nullable
         SqlText lastStatement;
 
+        private @Nullable SqlText executing;
+
+        /** The run that has taken the place of this one. */
+        @Nullable
+        Command repeat;
+
         Command(boolean plain) {
-            super(db, plain);
+            super(Writer.this.db, plain);
         }
 
         private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
             T result;
             running = this;
+            IN_COMMAND.set(true);
             db.onCallbackFailure = hidden -> {
                 onFailure(hidden);
                 rejection = hidden;
@@ -332,6 +406,7 @@ final class Writer implements AutoCloseable {
                 result = work.run(this);
             } finally {
                 running = null;
+                IN_COMMAND.set(false);
             }
             requireUsable();
             jdbc.requireCommitted();
@@ -360,7 +435,19 @@ final class Writer implements AutoCloseable {
         }
 
         @Override
-        void admit(SqlText statement) throws SQLException {
+        void beforeExecute(@Nullable SqlText statement) {
+            executing = statement;
+        }
+
+        @Override
+        void admit(SqlText statement, boolean again) throws SQLException {
+            if (!again) {
+                inspect(statement);
+            }
+            usesSequences |= statement.names().contains("SQLITE_SEQUENCE");
+        }
+
+        private void inspect(SqlText statement) throws SQLException {
             SqlRules.checkWrite(statement);
             SqlRules.checkTargets(statement, schema.shadowTables);
             createsVirtualTable |= CREATE_VIRTUAL.matcher(statement.keywords()).lookingAt();
@@ -376,7 +463,9 @@ final class Writer implements AutoCloseable {
             }
             changesSchema |= statement.names().contains("RANK")
                     && INDEX_SETTING.matcher(statement.names()).find();
-            usesSequences |= statement.names().contains("SQLITE_SEQUENCE");
+            if (changesSchema || usesPragma) {
+                db.statements.setSuspended(true);
+            }
         }
 
         void markSchemaChanged() {
@@ -453,9 +542,7 @@ final class Writer implements AutoCloseable {
         }
 
         private void onRow(String table, long rowid) {
-            changedRowids
-                    .computeIfAbsent(table, name -> new LongSummaryStatistics())
-                    .accept(rowid);
+            changedRowids.computeIfAbsent(table, name -> new ChangedRows()).accept(rowid);
             if (rowid == Long.MAX_VALUE && !exhaustsRowids) {
                 exhaustsRowids = true;
                 rejection = largestRowid(table);
@@ -465,7 +552,7 @@ final class Writer implements AutoCloseable {
         /** Hashes the range of changed rowids in each table, so that two releases may reach the same rows with other SQL. */
         private long changesHash() {
             long hash = 0;
-            for (Map.Entry<String, LongSummaryStatistics> table : changedRowids.entrySet()) {
+            for (Map.Entry<String, ChangedRows> table : changedRowids.entrySet()) {
                 if (!schema.shadowTables.contains(table.getKey())
                         && !table.getKey().startsWith("sqlite_")) {
                     hash += (table.getKey().hashCode() * 31L + table.getValue().getMin()) * 1_000_003

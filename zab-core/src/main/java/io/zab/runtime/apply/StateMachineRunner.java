@@ -1,5 +1,6 @@
 package io.zab.runtime.apply;
 
+import io.zab.OnDiskState;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -14,8 +15,10 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Checkpoint;
 import io.zab.storage.Store;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -104,6 +107,22 @@ public final class StateMachineRunner {
     /** Captures the state. A failure only makes the view throw, so that the node goes on (rule D9). The caller closes the group. */
     public Snapshot copy(OpenViews.Group group) {
         return capture(() -> machines.snapshot(group), false);
+    }
+
+    /** Like {@link #copy}, for {@link OnDiskState#integrityCheck}. The view writes nothing. */
+    public Snapshot integrityCheck(OpenViews.Group group) {
+        for (MountTable.Machine machine : machines.machines(true)) {
+            if (machine.state() instanceof OnDiskState state) {
+                Snapshot check = capture(() -> group.add(state.integrityCheck()), false);
+                return unused -> check.writeTo(new DataOutputStream(new OutputStream() {
+                    @Override
+                    public void write(int progress) throws IOException {
+                        group.requireNotCancelled();
+                    }
+                }));
+            }
+        }
+        return out -> {};
     }
 
     /** Like {@link #copy}, for the node's own snapshot or checkpoint. */

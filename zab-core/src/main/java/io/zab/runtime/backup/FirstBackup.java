@@ -44,14 +44,7 @@ public final class FirstBackup {
         // The group releases the view if the file cannot be created.
         try (OpenViews.Group views = new OpenViews().newGroup()) {
             Snapshot view = views.add(state);
-            Path parent = file.toAbsolutePath().resolveSibling("");
-            if (source != null
-                    && Files.exists(source)
-                    && Files.exists(parent)
-                    && parent.toRealPath().startsWith(source.toRealPath())) {
-                throw new ZabException(
-                        "The backup " + file + " would be inside the database " + source + ". Choose another folder");
-            }
+            requireOutside(source, file);
             try (NewFile target = NewFile.create(file)) {
                 Snapshot whole = mount == null
                         ? view
@@ -63,6 +56,22 @@ public final class FirstBackup {
         } catch (ZabException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
+            throw new ZabException("Cannot create the backup " + file + ": " + e + ". Nothing was written", e);
+        }
+    }
+
+    /** Throws if the backup would become part of its own source. */
+    public static void requireOutside(@Nullable Path source, Path file) {
+        Path parent = file.toAbsolutePath().resolveSibling("");
+        try {
+            if (source != null
+                    && Files.exists(source)
+                    && Files.exists(parent)
+                    && parent.toRealPath().startsWith(source.toRealPath())) {
+                throw new ZabException(
+                        "The backup " + file + " would be inside the database " + source + ". Choose another folder");
+            }
+        } catch (IOException e) {
             throw new ZabException("Cannot create the backup " + file + ": " + e + ". Nothing was written", e);
         }
     }

@@ -106,7 +106,12 @@ public final class OnlineBackups {
         if (header == null) {
             return null;
         }
-        return new View(header, runner.snapshotFormat(), runner.copy(views));
+        Snapshot state = runner.copy(views);
+        Snapshot check = runner.integrityCheck(views);
+        return new View(header, runner.snapshotFormat(), out -> {
+            state.writeTo(out);
+            check.writeTo(out);
+        });
     }
 
     private NodeClosedException closedException() {

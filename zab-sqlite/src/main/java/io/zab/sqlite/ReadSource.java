@@ -1,0 +1,97 @@
+package io.zab.sqlite;
+
+import io.zab.Mount;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTransientConnectionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** See {@link Sqlite#dataSource} and {@link Sqlite#localDataSource}. Thread-safe. */
+final class ReadSource implements DataSource {
+    private static final Function<SqliteStateMachine<?, ?>, @Nullable Readers> READERS =
+            machine -> machine.hasSchema() ? machine.opened().readers() : null;
+
+    private final Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount;
+    private final boolean local;
+
+    /** From an earlier read, so the node had finished restoring that database. */
+    private volatile @Nullable Readers known;
+
+    ReadSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, boolean local) {
+        this.mount = mount;
+        this.local = local;
+    }
+
+    /** Returns once the last commit is as new as this source promises. */
+    Readers awaitReaders() throws SQLException {
+        if (Writer.isInCommand()) {
+            throw new SQLException("A data source was used in apply. Use the connection that apply receives");
+        }
+        Readers readers = known;
+        if (local && readers != null && !readers.isClosed() && !readers.wal.isWriting() && !mount.isSuspended()) {
+            return readers;
+        }
+        try {
+            while ((readers = (local ? mount.readLocal(READERS) : mount.read(READERS)).get()) == null) {
+                Sqlite.query(mount, db -> true).get(); // It waits for the first script.
+            }
+            known = readers;
+            return readers;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("Interrupted while waiting for the node", e);
+        } catch (ExecutionException e) {
+            throw new SQLTransientConnectionException(e.getMessage(), e.getCause());
+        } catch (IllegalStateException notStarted) {
+            throw new SQLTransientConnectionException(notStarted.getMessage(), notStarted);
+        }
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        return new SourceConnection(this).proxy;
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+        return getConnection();
+    }
+
+    @Override
+    public @Nullable PrintWriter getLogWriter() {
+        return null;
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter out) {}
+
+    /** The node's default deadline applies instead. */
+    @Override
+    public void setLoginTimeout(int seconds) {}
+
+    @Override
+    public int getLoginTimeout() {
+        return 0;
+    }
+
+    @Override
+    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+        throw new SQLFeatureNotSupportedException("zab logs through SLF4J");
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+        return GuardedConnection.unwrap(this, type);
+    }
+
+    @Override
+    public boolean isWrapperFor(Class<?> type) {
+        return type.isInstance(this);
+    }
+}

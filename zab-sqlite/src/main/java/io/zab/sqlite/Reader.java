@@ -1,0 +1,139 @@
+package io.zab.sqlite;
+
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One loan of a read-only connection, to a query or to a {@link SourceConnection}. Any thread may close it. */
+final class Reader extends GuardedConnection implements AutoCloseable {
+    final Readers pool;
+    final long schemaChanges;
+    private final BooleanSupplier cancelled;
+    private volatile @Nullable SourceConnection source;
+    private volatile boolean revoked;
+    private volatile boolean hasView;
+    private boolean inTransaction;
+    private boolean returned;
+    private @Nullable Throwable failure;
+
+    Reader(Readers pool, Database db, long schemaChanges, BooleanSupplier cancelled) {
+        super(db, pool.plain);
+        this.pool = pool;
+        this.schemaChanges = schemaChanges;
+        this.cancelled = cancelled;
+        db.cancelled = () -> revoked || pool.isClosed() || cancelled.getAsBoolean();
+        db.onCallbackFailure = thrown -> failure = thrown;
+    }
+
+    void serve(SourceConnection user) {
+        source = user;
+    }
+
+    /** Without a transaction, SQLite keeps a view only while a cursor is open. */
+    void beginView(boolean transaction, long waitNanos) throws SQLException {
+        if (!hasView) {
+            pool.wal.admit(this, waitNanos);
+        }
+        synchronized (this) {
+            hasView = true;
+            if (returned) {
+                endView();
+                requireUsable();
+            } else if (transaction && !inTransaction) {
+                inTransaction = true;
+                db.beginRead();
+            }
+        }
+    }
+
+    synchronized void endView() throws SQLException {
+        try {
+            closeCursors();
+            if (inTransaction && failure == null) {
+                db.update("ROLLBACK");
+            }
+        } finally {
+            inTransaction = false;
+            hasView = false;
+            pool.wal.release(this);
+        }
+    }
+
+    boolean hasView() {
+        return hasView;
+    }
+
+    boolean isOverdue() {
+        return source != null && cancelled.getAsBoolean();
+    }
+
+    boolean isLost() {
+        return revoked || failure != null || (hasView && isOverdue());
+    }
+
+    @Override
+    @Nullable
+    Object around(String method, Object[] args, Call call) throws SQLException {
+        SourceConnection user = source;
+        return user == null ? call.run() : user.around(this, method, args, call);
+    }
+
+    @Override
+    void admit(SqlText statement, boolean again) throws SQLException {
+        if (!again) {
+            SqlRules.checkRead(statement);
+        }
+    }
+
+    @Override
+    void requireUsable() throws SQLException {
+        if (failure != null) {
+            throw new SQLException("The query may have lost its view after " + failure + ". Run it again", failure);
+        } else if (pool.isClosed()) {
+            throw new SQLTransientConnectionException(
+                    "The node has closed or replaced its database. Run the query again");
+        } else if (source != null && isLost()) {
+            throw new SQLTimeoutException(
+                    "The statement is closed, or its view is too old. Close result sets and end transactions within "
+                            + SourceConnection.VIEW_SECONDS + " s, or call setQueryTimeout");
+        } else if (source == null && cancelled.getAsBoolean()) {
+            throw new SQLException("The query was cancelled");
+        }
+    }
+
+    @Override
+    void onUseAfterEnd() throws SQLException {
+        if (source != null) {
+            requireUsable();
+        }
+        super.onUseAfterEnd();
+    }
+
+    @Override
+    void onFailure(Throwable thrown) {
+        if (Failures.isLocal(thrown)) {
+            failure = thrown;
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        revoked = true; // This interrupts a call that holds the monitor.
+        synchronized (this) {
+            if (!returned) {
+                returned = true;
+                db.cancelled = () -> false;
+                boolean healthy = false;
+                try {
+                    end();
+                    endView();
+                    healthy = failure == null;
+                } finally {
+                    pool.takeBack(this, healthy);
+                }
+            }
+        }
+    }
+}
