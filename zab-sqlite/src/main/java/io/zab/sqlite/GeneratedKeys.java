@@ -1,6 +1,7 @@
 package io.zab.sqlite;
 
 import java.sql.SQLException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.CoreStatement;
 
@@ -9,6 +10,8 @@ import org.sqlite.core.CoreStatement;
  * another statement can change it.
  */
 final class GeneratedKeys {
+    private static final Set<String> NO_INSERT = Set.of("SELECT", "UPDATE", "DELETE");
+
     private @Nullable CoreStatement owed;
 
     void beforeCall(Object target, String method) throws SQLException {
@@ -28,7 +31,9 @@ final class GeneratedKeys {
     }
 
     void afterCall(Object target, String method) {
-        if (target instanceof CoreStatement statement && generates(method)) {
+        if (target instanceof CoreStatement statement
+                && generates(method)
+                && !(target instanceof KeptStatement kept && NO_INSERT.contains(kept.text.verb()))) {
             owed = statement;
         }
     }

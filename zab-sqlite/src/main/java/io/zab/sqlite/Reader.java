@@ -89,15 +89,15 @@ final class Reader extends GuardedConnection implements AutoCloseable {
 
     @Override
     void requireUsable() throws SQLException {
-        if (failure != null) {
-            throw new SQLException("The query may have lost its view after " + failure + ". Run it again", failure);
-        } else if (pool.isClosed()) {
+        if (pool.isClosed()) {
             throw new SQLTransientConnectionException(
                     "The node has closed or replaced its database. Run the query again");
-        } else if (source != null && isLost()) {
+        } else if (source != null && (revoked || (hasView && isOverdue()))) {
             throw new SQLTimeoutException(
                     "The statement is closed, or its view is too old. Close result sets and end transactions within "
                             + SourceConnection.VIEW_SECONDS + " s, or call setQueryTimeout");
+        } else if (failure != null) {
+            throw new SQLException("The query may have lost its view after " + failure + ". Run it again", failure);
         } else if (source == null && cancelled.getAsBoolean()) {
             throw new SQLException("The query was cancelled");
         }

@@ -165,6 +165,9 @@ final class SourceConnection implements InvocationHandler {
                     beginView(loan);
                 }
                 return call.run();
+            } catch (SQLException e) {
+                loan.requireUsable(); // It names the cause of an interrupt.
+                throw e;
             } finally {
                 afterCall(loan);
             }

@@ -9,10 +9,12 @@ import io.zab.DeadlinePassedException;
 import io.zab.Mount;
 import io.zab.PeerId;
 import io.zab.QueryView;
+import io.zab.Storage;
 import io.zab.recipes.Coordination;
 import io.zab.sqlite.SqlMachine.Run;
 import io.zab.testkit.Simulation;
 import io.zab.testkit.cluster.TestCluster;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -81,6 +83,38 @@ class ClusterTest {
             }
             cluster.assertReplicasAgree();
         }
+    }
+
+    @Test
+    @Tag("integration")
+    void backupOfACorruptDatabaseFailsButItCanStillBeSaved(@TempDir Path root) throws Exception {
+        String schema = FIRST
+                + "; CREATE VIRTUAL TABLE f USING fts5(v, content=t); CREATE VIRTUAL TABLE g USING fts4(v, content=t)";
+        try (var cluster = TestCluster.start(
+                1,
+                builder -> SqlMachine.addTo(
+                        builder.storage(Storage.directory(root.resolve("data"))).segmentBytes(1 << 20), schema))) {
+            cluster.get(1).propose(INSERT, WAIT).get();
+            cluster.node(1).admin().backup(root.resolve("sound"), WAIT).get();
+            cluster.node(1).admin().takeSnapshot(WAIT).get();
+            String file = query(cluster.get(1), "SELECT file FROM pragma_database_list");
+            long page = Long.parseLong(query(cluster.get(1), "SELECT rootpage FROM sqlite_schema WHERE name = 't'"));
+            cluster.stop(1);
+            try (var pages = new RandomAccessFile(file, "rw")) {
+                pages.seek((page - 1) * 4096);
+                pages.write(new byte[4096]);
+            }
+            cluster.start(1);
+
+            assertThatThrownBy(cluster.node(1).admin().backup(root.resolve("corrupt"), WAIT)::get)
+                    .hasMessageContaining("database is corrupt");
+            assertThat(root.resolve("corrupt")).doesNotExist();
+            assertThat(Sqlite.export(cluster.get(1), root.resolve("last.db"), WAIT)
+                            .get())
+                    .isNotEmptyFile();
+        }
+        Backups.salvage(root.resolve("data"), null, List.of(SqlMachine.mount(schema)), root.resolve("last"));
+        assertThat(root.resolve("last")).isNotEmptyFile();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.zab.ZabNodeBuilder;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -53,8 +54,14 @@ class SqlMachine extends SqliteStateMachine<SqlMachine.Run, String> {
     static String execute(Connection db, String sql) throws SQLException {
         List<String> lines = new ArrayList<>();
         for (SqlText each : SqlText.of(sql).statements()) {
-            try (Statement statement = db.createStatement()) {
-                ResultSet rows = statement.execute(each.sql()) ? statement.getResultSet() : null;
+            // Each text takes one of two paths, and only the second keeps its statement.
+            try (Statement statement =
+                    each.sql().hashCode() % 3 == 0 ? db.createStatement() : db.prepareStatement(each.sql())) {
+                ResultSet rows = (statement instanceof PreparedStatement prepared
+                                ? prepared.execute()
+                                : statement.execute(each.sql()))
+                        ? statement.getResultSet()
+                        : null;
                 while (rows != null && rows.next()) {
                     List<String> values = new ArrayList<>();
                     for (int i = rows.getMetaData().getColumnCount(); i > 0; i--) {

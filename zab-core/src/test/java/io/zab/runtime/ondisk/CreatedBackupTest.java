@@ -46,6 +46,16 @@ class CreatedBackupTest {
     }
 
     @Test
+    void folderInWhichTheStoreFindsNothingIsRefused() throws IOException {
+        Path parent = Files.createDirectory(root.resolve("parent"));
+        Files.move(old, parent.resolve("store"));
+
+        assertThatThrownBy(() -> Backups.create(mountOf(new FileTally()), DatabaseFiles.ofClosed(parent), file))
+                .hasMessageContaining("finds no data in " + parent);
+        assertThat(root.toFile().list()).containsExactly("parent");
+    }
+
+    @Test
     void adoptedMountIsWrittenSalvagedAndLoadedWhileItsSourceStaysUnchanged() throws IOException {
         byte[] before = Files.readAllBytes(old.resolve(Tally.FILE));
         var mount = mountOf(new FileTally());

@@ -1,0 +1,150 @@
+package io.zab.sqlite;
+
+import static io.zab.sqlite.SqlMachine.execute;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Mount;
+import io.zab.PeerId;
+import io.zab.sqlite.SqlMachine.Run;
+import io.zab.testkit.cluster.TestCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
+import org.jooq.SQLDialect;
+import org.jooq.impl.DSL;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Timeout(300)
+class DataSourceTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final String COUNT = "SELECT count(*) FROM t";
+    private static final String ENDLESS =
+            "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n";
+
+    private final TestCluster<Mount<Run, String, SqlMachine>> cluster = TestCluster.start(3, builder -> {
+        var mount = Mount.of(1, "sql", 1, SqlMachine.CODEC, new SqlMachine(Scripts.of("CREATE TABLE t (v)")));
+        builder.mount(mount);
+        return mount;
+    });
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private DataSource source(boolean local) {
+        return local ? Sqlite.localDataSource(cluster.get(1)) : Sqlite.dataSource(cluster.get(1));
+    }
+
+    private void insert(int node) {
+        cluster.get(node).propose(new Run("INSERT INTO t VALUES (1)"), WAIT).join();
+    }
+
+    private CompletableFuture<?> copy() {
+        return cluster.node(2).admin().repair(PeerId.of(1), PeerId.of(2), WAIT);
+    }
+
+    @ParameterizedTest
+    @Tag("integration")
+    @ValueSource(booleans = {true, false})
+    void librariesSeeEachWriteAndNoPartOfAFullCopy(boolean local) {
+        DataSource source = source(local);
+        var readOnly = new TransactionTemplate(new DataSourceTransactionManager(source));
+        readOnly.setReadOnly(true);
+        Supplier<Integer> spring =
+                () -> JdbcClient.create(source).sql(COUNT).query(Integer.class).single();
+        List<Supplier<Integer>> libraries = List.of(
+                spring,
+                () -> readOnly.execute(status -> spring.get()),
+                () -> Jdbi.create(source)
+                        .inTransaction(
+                                handle -> handle.select(COUNT).mapTo(int.class).one()),
+                () -> DSL.using(source, SQLDialect.SQLITE).fetchSingle(COUNT).into(int.class));
+        for (int rows = 1; rows <= 40; rows++) {
+            insert(local ? 1 : 2);
+            assertThat(libraries.get(rows % 4).get()).isEqualTo(rows);
+        }
+
+        var copy = copy();
+        for (int i = 0; !copy.isDone(); i++) {
+            try {
+                assertThat(libraries.get(i % 4).get()).isEqualTo(40);
+            } catch (RuntimeException e) {
+                assertThat((Throwable) Failures.unwrap(e)).isInstanceOf(SQLTransientException.class);
+            }
+        }
+        copy.join();
+        assertThat(libraries).allMatch(library -> library.get() == 40);
+    }
+
+    @Test
+    void keptConnectionSeesOneCommitOnlyDuringATransaction() throws SQLException {
+        try (Connection db = source(false).getConnection()) {
+            var kept = db.prepareStatement(COUNT);
+            for (int rows = 0; rows < 10; rows++) {
+                assertThat(kept.executeQuery().getInt(1)).isEqualTo(rows);
+                insert(2);
+            }
+            db.setAutoCommit(false);
+            assertThat(kept.executeQuery().getInt(1)).isEqualTo(10);
+            insert(1);
+            assertThat(execute(db, COUNT)).isEqualTo("10");
+            db.commit();
+            assertThat(kept.executeQuery().getInt(1)).isEqualTo(11);
+
+            assertThat(kept.getConnection()).isSameAs(db);
+            assertThat(db.getMetaData().getTables(null, null, "t", null).next()).isTrue();
+            for (String write : List.of("DELETE FROM t", "WITH x AS (SELECT 1) INSERT INTO t SELECT * FROM x")) {
+                assertThatThrownBy(() -> execute(db, write)).hasMessageContaining("propose a command");
+            }
+        }
+    }
+
+    @Test
+    void forgottenConnectionBlocksNeitherACopyNorAClose() throws SQLException {
+        insert(1);
+        Connection db = source(false).getConnection();
+        var rows = db.createStatement().executeQuery("SELECT * FROM t");
+
+        copy().join();
+
+        assertThatThrownBy(rows::next).isInstanceOf(SQLTransientException.class);
+        assertThat(db.createStatement().executeQuery(COUNT).getInt(1)).isEqualTo(1);
+        cluster.stop(1);
+        assertThatThrownBy(() -> execute(db, COUNT)).isInstanceOf(SQLTransientException.class);
+    }
+
+    @Test
+    @Tag("integration")
+    void timeoutEndsAViewAndALocalSourceNeedsNoQuorum() throws SQLException {
+        insert(1);
+        cluster.kill(2);
+        cluster.kill(3);
+        try (Connection db = source(true).getConnection()) {
+            db.setAutoCommit(false);
+            var statement = db.createStatement();
+            statement.setQueryTimeout(1);
+            assertThatThrownBy(() -> statement.executeQuery(ENDLESS)).isInstanceOf(SQLTimeoutException.class);
+            assertThatThrownBy(() -> execute(db, COUNT)).isInstanceOf(SQLTimeoutException.class);
+
+            db.rollback();
+            assertThat(execute(db, COUNT)).isEqualTo("1");
+        }
+    }
+}
