@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class DatabaseFiles implements Snapshot {
      * Begins a copy, for {@code snapshot()} to return. Its target is deleted once it is written. The target may hold only folders and
      * regular files that no longer change.
      *
-     * @param folder the folder that {@link OnDiskState#open} received last
+     * @param folder the database's folder: for an {@link OnDiskState}, the one that {@code open} received last
      */
     public static DatabaseFiles snapshot(Path folder, Copier copier) {
         Objects.requireNonNull(copier, "copier");
@@ -112,6 +113,31 @@ public final class DatabaseFiles implements Snapshot {
                 }
             }
             throw t;
+        }
+    }
+
+    /**
+     * Writes a snapshot's files into a folder and fsyncs them, for the {@code restore} of a state machine that is not an
+     * {@link OnDiskState}. After a failure, the files that it has written are deleted.
+     *
+     * @param folder an empty folder, which is created if it is missing
+     * @throws IOException also if the folder is not empty, or this class did not write the snapshot
+     */
+    public static void unpack(Path folder, DataInputStream in) throws IOException {
+        Objects.requireNonNull(folder, "folder");
+        FileArchive.readHead(in);
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder);
+        } else if (!FolderTree.children(folder).isEmpty()) {
+            throw new IOException(folder + " is not empty. Unpack the snapshot into a new or empty folder");
+        }
+        try {
+            FileArchive.unpack(in, folder);
+        } catch (Throwable t) {
+            Closeable written = () -> FolderTree.clear(folder);
+            try (written) {
+                throw t;
+            }
         }
     }
 

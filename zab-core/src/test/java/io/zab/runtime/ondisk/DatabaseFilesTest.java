@@ -80,6 +80,24 @@ class DatabaseFilesTest {
         assertThat(wanted).containsExactly(false);
     }
 
+    @Test
+    void unpackFillsOnlyAnEmptyFolderAndLeavesNothingAfterAFailure(@TempDir Path other) throws IOException {
+        Files.writeString(Files.createDirectory(folder.resolve("a")).resolve("b"), "rows");
+        byte[] bytes = written(DatabaseFiles.ofClosed(folder));
+        Path target = other.resolve("new/copy");
+
+        assertThatThrownBy(() -> unpack(target, Arrays.copyOf(bytes, bytes.length - 1)))
+                .isInstanceOf(IOException.class);
+        assertThat(target).isEmptyDirectory();
+        unpack(target, bytes);
+        assertThatThrownBy(() -> unpack(target, bytes)).hasMessageContaining("is not empty");
+        assertThat(target.resolve("a/b")).hasContent("rows");
+    }
+
+    private static void unpack(Path target, byte[] bytes) throws IOException {
+        DatabaseFiles.unpack(target, new DataInputStream(new ByteArrayInputStream(bytes)));
+    }
+
     private static byte[] written(Snapshot snapshot) throws IOException {
         var bytes = new ByteArrayOutputStream();
         snapshot.writeTo(new DataOutputStream(bytes));
