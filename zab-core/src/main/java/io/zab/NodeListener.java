@@ -50,6 +50,15 @@ public interface NodeListener {
     default void onNotLeading() {}
 
     /**
+     * Called when the node first becomes ready, and then after each completed change of the voters. While the node
+     * is not ready or a change is in progress, the call is delayed, so several changes may be reported as one. An
+     * observer that joins or leaves causes no call.
+     *
+     * @param members the members, which have no pending voters
+     */
+    default void onVotersChanged(Members members) {}
+
+    /**
      * Called when the node has stopped because of a failure. Its data is left unchanged, and it must still be closed.
      *
      * <p>To end the process, call {@code System.exit} on another thread. A shutdown hook that closes the node waits for

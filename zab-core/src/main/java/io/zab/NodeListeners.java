@@ -37,6 +37,11 @@ final class NodeListeners implements NodeListener {
     }
 
     @Override
+    public void onVotersChanged(Members members) {
+        publish(0, listener -> listener.onVotersChanged(members));
+    }
+
+    @Override
     public void onFatalError(Throwable cause) {
         publish(0, listener -> listener.onFatalError(cause));
     }

@@ -1,6 +1,8 @@
 package io.zab.runtime;
 
+import io.zab.Members;
 import io.zab.NodeListener;
+import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
@@ -11,6 +13,7 @@ import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.ProgressLog;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -36,6 +39,7 @@ final class StatusPublisher {
     private final ProgressLog progressLog;
 
     private PeerStatus withoutStanding;
+    private Set<PeerId> reportedVoters = Set.of();
     private long statusNanos;
     private long unreadyNanos;
     /** The epoch that this node leads, or 0. */
@@ -165,6 +169,14 @@ final class StatusPublisher {
             notifyListeners(NOT_READY);
         }
         publishEvents();
+        // A node that is catching up passes through old configurations.
+        if (ready
+                && status.members().pendingVoters().isEmpty()
+                && !status.members().voters().equals(reportedVoters)) {
+            Members members = scope.board().members();
+            reportedVoters = members.voters();
+            notifyListeners(listener -> listener.onVotersChanged(members));
+        }
         if (turned && ready) {
             notifyListeners(listener -> listener.onReady(true));
         }
