@@ -248,7 +248,7 @@ public interface ZabNode extends AutoCloseable {
      * <p>The future fails with a {@link ZabException} that gives the reason if:
      *
      * <ul>
-     *   <li>this node is not the leader;
+     *   <li>this node is not the leader ({@link #moveLeadership} works on any node);
      *   <li>{@code target} is not a voting member, is not up to date, or has a slow disk;
      *   <li>{@code target} does not catch up or become the leader in time, in which case this node keeps leading or
      *       the cluster elects a leader;
@@ -267,6 +267,21 @@ public interface ZabNode extends AutoCloseable {
      * @return a future that completes when the chosen follower leads a quorum
      */
     CompletableFuture<@Nullable Void> transferLeadership();
+
+    /**
+     * Like {@link #transferLeadership(PeerId)}, but works on any node: a follower or an observer passes the request to
+     * its leader, once. This method never blocks.
+     *
+     * <p>The future also fails with a {@link ZabException} if this node has no leader, its link to the leader breaks, it
+     * closes, or the leader does not reply in time. A leader of version 0.8.0 or earlier never replies. A request that
+     * was sent may take effect despite a failure, and is safe to repeat.
+     *
+     * @param target the voter that should lead, which may be this node
+     * @return a future that completes when {@code target} leads a quorum
+     */
+    default CompletableFuture<@Nullable Void> moveLeadership(PeerId target) {
+        return transferLeadership(target);
+    }
 
     /**
      * Shuts this node down gracefully. The transport is not closed.

@@ -328,6 +328,12 @@ public final class Peer {
                 "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
     }
 
+    /** Returns how long a transfer may take: catching up, draining, and establishing the target. */
+    public long transferNanosMax() {
+        PeerSettings.Timings timings = context.settings.timings();
+        return 3 * timings.handOver().toNanos() + timings.followerTimeout().toNanos();
+    }
+
     /** Begins a leadership transfer if this peer leads and the target is no less healthy. Returns whether it has. */
     boolean giveWayTo(PeerId target, String detail) {
         return role instanceof Leading leading && leading.giveWayTo(target, detail);

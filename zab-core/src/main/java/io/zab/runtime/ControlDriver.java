@@ -14,6 +14,7 @@ import io.zab.protocol.Applier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.SettingsCheck;
+import io.zab.protocol.TransferRequest;
 import io.zab.protocol.control.Announcement;
 import io.zab.protocol.control.Control;
 import io.zab.protocol.control.ControlEffects;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
     /** The parts that exist only once the transport is open, which itself needs {@link Control}. */
     private record Running(Peer peer, Endpoint endpoint, LogThread logThread) {}
+
+    /** A leadership transfer that {@link Control} has passed to this node's peer. */
+    record LocalTransfer(PeerId target, Consumer<@Nullable String> answer) implements TransferRequest {}
 
     private final ControlSettings settings;
     private final Control control;
@@ -313,6 +317,11 @@ final class ControlDriver implements ApplyThread.Announcements, ControlEffects {
                 .peer
                 .change(new LocalChange(
                         change, deadlineNanos, control, scope.board().peerErrors(), answer));
+    }
+
+    @Override
+    public void decideTransfer(PeerId target, Consumer<@Nullable String> answer) {
+        running().peer.transfer(new LocalTransfer(target, answer));
     }
 
     @Override

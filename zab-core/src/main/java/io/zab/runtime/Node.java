@@ -300,15 +300,20 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public CompletableFuture<@Nullable Void> transferLeadership(PeerId target) {
-        return transferTo(Objects.requireNonNull(target, "target"));
+        return transferTo(Objects.requireNonNull(target, "target"), false);
     }
 
     @Override
     public CompletableFuture<@Nullable Void> transferLeadership() {
-        return transferTo(null);
+        return transferTo(null, false);
     }
 
-    private CompletableFuture<@Nullable Void> transferTo(@Nullable PeerId target) {
+    @Override
+    public CompletableFuture<@Nullable Void> moveLeadership(PeerId target) {
+        return transferTo(Objects.requireNonNull(target, "target"), true);
+    }
+
+    private CompletableFuture<@Nullable Void> transferTo(@Nullable PeerId target, boolean relayed) {
         // A transfer takes no permit: it has no payload, and must work on an overloaded node.
         if (pendingTransfers.incrementAndGet() > PENDING_TRANSFERS_MAX) {
             pendingTransfers.decrementAndGet();
@@ -316,6 +321,9 @@ final class Node implements ZabNode, DriverControl {
                     target, PENDING_TRANSFERS_MAX + " transfer requests are already pending"));
         }
         PendingTransfer transfer = new PendingTransfer(target, pendingTransfers::decrementAndGet, stages);
+        if (relayed) {
+            transfer.markRelayed();
+        }
         if (!scope.mailbox().put(transfer)) {
             pendingTransfers.decrementAndGet();
             return ZabFuture.failed(exceptions.transferFailed(

@@ -266,7 +266,9 @@ final class NodeEffects implements Effects {
     }
 
     private void completeTransfer(TransferRequest transfer, @Nullable String reason) {
-        if (transfers.remove(transfer)) {
+        if (transfer instanceof ControlDriver.LocalTransfer local) {
+            local.answer().accept(reason);
+        } else if (transfers.remove(transfer)) {
             PendingTransfer pending = (PendingTransfer) transfer;
             pending.markAnswered();
             callbacks.deliver(pending, reason == null ? null : exceptions.transferFailed(pending.target(), reason));

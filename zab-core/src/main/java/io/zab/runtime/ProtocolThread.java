@@ -6,10 +6,12 @@ import io.zab.protocol.control.Control;
 import io.zab.protocol.control.Standing;
 import io.zab.runtime.admission.MountGate;
 import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.RoundRunner;
 import io.zab.runtime.support.StopSignal;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -92,6 +94,12 @@ final class ProtocolThread implements Runnable {
         for (Input input : inputs) {
             if (input instanceof PendingProposal<?> request) {
                 mounts.submit(request, peer);
+            } else if (input instanceof PendingTransfer transfer && transfer.isRelayed()) {
+                control.moveLeadership(
+                        peer.status(),
+                        Objects.requireNonNull(transfer.target()),
+                        peer.transferNanosMax(),
+                        reason -> effects.transferred(transfer, reason));
             } else if (input instanceof NodeEffects.FirstWrite first) {
                 effects.onFirstWrite(first, peer.status().epoch());
             } else {

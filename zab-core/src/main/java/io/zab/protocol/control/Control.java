@@ -27,6 +27,7 @@ public final class Control {
     private final UnnamedWrites writes;
     private final NoteLinks links;
     private final ChangeRelay relay;
+    private final TransferRelay transfers;
     private final Resizer resizer;
     private final HoldPolicy holds;
     private final Upgrades upgrades;
@@ -55,6 +56,7 @@ public final class Control {
         this.payloadRequestedAt = now;
         this.links = new NoteLinks(effects);
         this.relay = new ChangeRelay(links, effects);
+        this.transfers = new TransferRelay(links, effects);
         this.resizer = new Resizer(settings, list, links, effects);
         this.activations = new Activations(settings, effects, now);
         this.holds = new HoldPolicy(settings, machine, activations, links, !status.bootstrapped());
@@ -110,6 +112,7 @@ public final class Control {
         }
         upgrades.advance(status, payloadBytesMax, now);
         activations.advance(status, now);
+        transfers.advance(status, now);
     }
 
     /** Reports the peer's status after a round, in which a suspended node can be ready. A busy driver may skip some rounds. */
@@ -128,6 +131,7 @@ public final class Control {
                 && standing != Standing.UNCHECKED
                 && activations.isIdle()
                 && upgrades.isIdle()
+                && transfers.isIdle()
                 && relay.isIdle();
     }
 
@@ -146,6 +150,7 @@ public final class Control {
         activations.onLinkDown(peer);
         candidates.forget(peer);
         relay.onLinkDown(peer);
+        transfers.onLinkDown(peer);
     }
 
     public void note(PeerId from, long link, Note note) {
@@ -154,6 +159,10 @@ public final class Control {
             relay.onRequest(from, link, request, now);
         } else if (note instanceof Note.Changed reply) {
             relay.onReply(from, reply, now);
+        } else if (note instanceof Note.Move request) {
+            transfers.onRequest(from, link, request);
+        } else if (note instanceof Note.Moved reply) {
+            transfers.onReply(from, reply);
         } else if (note instanceof Note.OwnStanding theirs) {
             NoteLinks.Link current = links.to(from);
             if (current != null && current.number == link) {
@@ -283,6 +292,12 @@ public final class Control {
     /** Runs a voter change at the leader that the peer's current status names, or else at this node. */
     public void change(PeerStatus current, VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {
         relay.submit(current, change, deadlineNanos, answer, now);
+    }
+
+    /** Runs a transfer at the leader, which may take the given time. The answer is null, or the reason for a failure. */
+    public void moveLeadership(
+            PeerStatus current, PeerId target, long transferNanos, Consumer<@Nullable String> answer) {
+        transfers.submit(current, target, now + transferNanos, answer);
     }
 
     /** Returns whether the driver must call {@link #answerChanges} in each round. */

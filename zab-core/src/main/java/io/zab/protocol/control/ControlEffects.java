@@ -31,6 +31,9 @@ public interface ControlEffects {
     /** Passes a voter change to this node's peer, which may answer at once. */
     void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
 
+    /** Passes a leadership transfer to this node's peer, which may answer at once: with null, or the reason for a failure. */
+    void decideTransfer(PeerId target, Consumer<@Nullable String> answer);
+
     /** Calls {@link Control#change} in the next round. */
     void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
 

@@ -1,5 +1,6 @@
 package io.zab.protocol.control;
 
+import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.Zxid;
 import io.zab.protocol.ChangeOutcome;
@@ -42,6 +43,12 @@ public sealed interface Note {
 
     /** Agrees to a {@link LeaderLags}. The driver handles it. */
     record Volunteer() implements Note {}
+
+    /** Asks the leader to transfer its leadership. */
+    record Move(long id, PeerId target) implements Note {}
+
+    /** Replies to a {@link Move}. The failure is null if the target leads. */
+    record Moved(long id, @Nullable String failure) implements Note {}
 
     /** One step in copying the state at a log position. The driver handles it, because it decides nothing. */
     record Transfer(Step step, long position, int index, ByteBuffer bytes) implements Note {

@@ -36,6 +36,8 @@ final class NoteCodec {
     private static final int LEADER_APPLIED = 41;
     private static final int LEADER_LAGS = 42;
     private static final int VOLUNTEER = 43;
+    private static final int MOVE = 44;
+    private static final int MOVED = 45;
 
     /** The kind of a transfer's first step. The other steps follow. */
     private static final int TRANSFER = 48;
@@ -78,6 +80,15 @@ final class NoteCodec {
                 writeHead(out, LEADER_LAGS, lag.position().value());
             } else if (note instanceof Note.Volunteer) {
                 out.writeByte(VOLUNTEER);
+            } else if (note instanceof Note.Move request) {
+                writeHead(out, MOVE, request.id());
+                out.writeShort(request.target().value());
+            } else if (note instanceof Note.Moved reply) {
+                writeHead(out, MOVED, reply.id());
+                out.writeBoolean(reply.failure() != null);
+                if (reply.failure() != null) {
+                    writeReason(out, reply.failure());
+                }
             } else if (note instanceof Note.Finish) {
                 out.writeByte(FINISH);
             } else if (note instanceof Note.ListEdit edit) {
@@ -133,7 +144,7 @@ final class NoteCodec {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int kind = in.readUnsignedByte();
         return switch (kind) {
-            case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN -> readChange(kind, in);
+            case REQUEST, APPLIED, NOT_APPLIED, UNKNOWN, MOVE, MOVED -> readRelayed(kind, in);
             case PAYLOAD_REQUEST -> new Note.PayloadRequest(in.readInt());
             case PENDING_STEPS -> readSteps(in);
             case LEADER_APPLIED -> new Note.LeaderApplied(readZxid(in));
@@ -182,7 +193,7 @@ final class NoteCodec {
         return new Note.PendingSteps(steps);
     }
 
-    private static Note readChange(int kind, DataInputStream in) throws IOException {
+    private static Note readRelayed(int kind, DataInputStream in) throws IOException {
         long id = in.readLong();
         try {
             return switch (kind) {
@@ -197,6 +208,8 @@ final class NoteCodec {
                             new ChangeOutcome.Applied(
                                     new PeerMembers(readIds(in), readIds(in), readIds(in), in.readByte())));
                 case NOT_APPLIED -> new Note.Changed(id, readRefusal(in));
+                case MOVE -> new Note.Move(id, PeerId.of(in.readUnsignedShort()));
+                case MOVED -> new Note.Moved(id, in.readBoolean() ? in.readUTF() : null);
                 default -> new Note.Changed(id, new ChangeOutcome.Unknown(in.readUTF()));
             };
         } catch (IllegalArgumentException e) {

@@ -12,6 +12,7 @@ public final class PendingTransfer implements TransferRequest, Input {
     private final @Nullable PeerId target;
     private final Runnable onAnswered;
     private final ZabFuture<@Nullable Void> future;
+    private boolean relayed;
 
     /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
     public PendingTransfer(@Nullable PeerId target, Runnable onAnswered, @Nullable CallbackStages stages) {
@@ -28,6 +29,15 @@ public final class PendingTransfer implements TransferRequest, Input {
     @Override
     public void deliverTo(Peer peer) {
         peer.transfer(this);
+    }
+
+    /** Lets a follower pass this request to its leader. Call this before the request is queued. */
+    public void markRelayed() {
+        relayed = true;
+    }
+
+    public boolean isRelayed() {
+        return relayed;
     }
 
     public void markAnswered() {

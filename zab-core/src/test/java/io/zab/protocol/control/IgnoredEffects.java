@@ -29,6 +29,9 @@ class IgnoredEffects implements ControlEffects {
     public void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {}
 
     @Override
+    public void decideTransfer(PeerId target, Consumer<String> answer) {}
+
+    @Override
     public void requestChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer) {}
 
     @Override

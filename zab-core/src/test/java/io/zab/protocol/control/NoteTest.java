@@ -51,6 +51,9 @@ class NoteTest {
         assertBytes(new Note.Finish(), "19");
         assertBytes(new Note.LeaderLags(new Zxid(0x0102030405060708L)), "2a0102030405060708");
         assertBytes(new Note.Volunteer(), "2b");
+        assertBytes(new Note.Move(7, PeerId.of(3)), "2c 0000000000000007 0003");
+        assertBytes(new Note.Moved(7, null), "2d 0000000000000007 00");
+        assertBytes(new Note.Moved(7, "no"), "2d 0000000000000007 01 00026e6f");
         assertBytes(new Note.LeaderApplied(new Zxid(0x0102030405060708L)), "290102030405060708");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
@@ -63,7 +66,7 @@ class NoteTest {
     @Test
     void noteOfALaterVersionIsIgnoredAndATruncatedOneIsRejected() throws IOException {
         assertThat(Note.decode(new byte[] {52, 1})).isNull();
-        for (byte kind : new byte[] {1, 2, 3, 4, 16, 48, 49, 50, 51}) {
+        for (byte kind : new byte[] {1, 2, 3, 4, 16, 44, 45, 48, 49, 50, 51}) {
             assertThatThrownBy(() -> Note.decode(new byte[] {kind, 1})).isInstanceOf(IOException.class);
         }
     }
