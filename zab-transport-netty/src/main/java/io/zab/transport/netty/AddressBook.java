@@ -175,7 +175,7 @@ final class AddressBook {
             checkLater();
         }
         if (changed) {
-            LOG.info("Peer {}: learned that peer {} listens at {}", endpoint.self(), peer, address.hostAndPort());
+            LOG.info("{}: learned that peer {} listens at {}", endpoint.label(), peer, address.hostAndPort());
             connector.dialNow();
         }
     }
@@ -228,7 +228,7 @@ final class AddressBook {
         PeerConnector connector = endpoint.connectors().getOrAdd(peer);
         connector.addresses.forgetLearned();
         endpoint.releaseLater(connector);
-        LOG.info("Peer {}: forgot the learned address of peer {}, which is unreachable", endpoint.self(), peer);
+        LOG.info("{}: forgot the learned address of peer {}, which is unreachable", endpoint.label(), peer);
     }
 
     void close() {

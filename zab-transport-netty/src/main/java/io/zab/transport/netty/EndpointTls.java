@@ -27,7 +27,6 @@ final class EndpointTls {
     /** The minimum timeout for a handshake that includes TLS. */
     static final long HANDSHAKE_MILLIS_MIN = 3_000;
 
-    private final PeerId self;
     private final Supplier<Hello> hello;
     private final PeerIdentity identity;
     private final CallerFilter callerFilter;
@@ -47,7 +46,6 @@ final class EndpointTls {
             long reloadMillis,
             Supplier<Hello> hello,
             Executor loop) {
-        this.self = hello.get().peer();
         this.hello = hello;
         this.identity = tls.identity();
         this.callerFilter = callerFilter;
@@ -62,9 +60,9 @@ final class EndpointTls {
         reloader.start(onDeath);
         if (allowPlaintext) {
             LOG.warn(
-                    "Peer {}: accepting plaintext connections, so any client that reaches the port can act as a peer."
+                    "{}: accepting plaintext connections, so any client that reaches the port can act as a peer."
                             + " Once no node has plaintext links, restart each without {}",
-                    self,
+                    LinkLog.label(hello.get()),
                     listener.nameSettings("allowPlaintext(true)"));
         }
     }

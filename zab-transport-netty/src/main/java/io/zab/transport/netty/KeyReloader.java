@@ -1,6 +1,5 @@
 package io.zab.transport.netty;
 
-import io.zab.PeerId;
 import io.zab.StartException;
 import io.zab.transport.Hello;
 import io.zab.transport.Waiting;
@@ -34,7 +33,7 @@ final class KeyReloader {
 
     private final Tls tls;
     private final Supplier<Hello> hello;
-    private final PeerId self;
+    private final String label;
     private final long intervalMillis;
     private final Consumer<PeerTrust> onTrustRemoved;
     private final Thread thread = new Thread(this::run, "zab-network-keys");
@@ -58,23 +57,21 @@ final class KeyReloader {
     KeyReloader(Tls tls, Supplier<Hello> hello, long intervalMillis, Consumer<PeerTrust> onTrustRemoved) {
         this.tls = tls;
         this.hello = hello;
-        this.self = hello.get().peer();
+        this.label = LinkLog.label(hello.get());
         this.intervalMillis = intervalMillis;
         this.onTrustRemoved = onTrustRemoved;
         try {
             current = load(tls.source().reader().read());
         } catch (KeyException e) {
-            throw new StartException("tls(...) is invalid: Peer " + self + " cannot use TLS: " + e.getMessage());
+            throw new StartException(
+                    "tls(...) is invalid: Peer " + hello.get().peer() + " cannot use TLS: " + e.getMessage());
         }
         expiryWarnings = new ExpiryWarnings(current.firstToExpire);
     }
 
     void start(Thread.UncaughtExceptionHandler onDeath) {
         LOG.info(
-                "Peer {}: using TLS 1.3 with {}, valid until {}",
-                self,
-                tls.source().name(),
-                expiry());
+                "{}: using TLS 1.3 with {}, valid until {}", label, tls.source().name(), expiry());
         warnOfExpiry();
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(onDeath);
@@ -99,7 +96,7 @@ final class KeyReloader {
         Loaded loaded = new Loaded(contents.version(), keys, TlsSelfTest.run(keys, tls, hello.get()));
         if (!contents.warnings().equals(loggedWarnings)) {
             loggedWarnings = contents.warnings();
-            loggedWarnings.forEach(warning -> LOG.warn("Peer {}: {}", self, warning));
+            loggedWarnings.forEach(warning -> LOG.warn("{}: {}", label, warning));
         }
         return loaded;
     }
@@ -150,7 +147,7 @@ final class KeyReloader {
         }
         // A supplier may create an equivalent context at every call.
         if (renewed || trust != null) {
-            LOG.info("Peer {}: reloaded {}, valid until {}", self, tls.source().name(), expiry());
+            LOG.info("{}: reloaded {}, valid until {}", label, tls.source().name(), expiry());
         }
         if (trust != null && !trust.includes(Objects.requireNonNull(old.keys.trust()))) {
             onTrustRemoved.accept(trust);
@@ -168,8 +165,8 @@ final class KeyReloader {
             loggedError = kind;
             loggedErrorNanos = now;
             LOG.warn(
-                    "Peer {}: cannot reload the TLS keys: {}. The previous certificate stays in use and expires at {}",
-                    self,
+                    "{}: cannot reload the TLS keys: {}. The previous certificate stays in use and expires at {}",
+                    label,
                     reason,
                     expiry());
         }
@@ -179,7 +176,7 @@ final class KeyReloader {
     private void warnOfExpiry() {
         String warning = expiryWarnings.next(Instant.now());
         if (warning != null) {
-            LOG.warn("Peer {}: in {}, {}", self, tls.source().name(), warning);
+            LOG.warn("{}: in {}, {}", label, tls.source().name(), warning);
         }
     }
 
@@ -188,7 +185,7 @@ final class KeyReloader {
         closed = true;
         thread.interrupt();
         if (!Waiting.forEnd(thread, untilNanos)) {
-            LOG.warn("Peer {}: reading the TLS keys continues after close(); {}", self, Waiting.at(thread));
+            LOG.warn("{}: reading the TLS keys continues after close(); {}", label, Waiting.at(thread));
         }
     }
 }

@@ -195,7 +195,7 @@ final class Link implements Phase {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
             // The transport, and with it this link, was closed during the call.
-            LOG.trace("The event loop of the link to peer {} has ended", connector.peer, e);
+            LOG.trace("[{}] The event loop of the link to peer {} has ended", theirs.cluster(), connector.peer, e);
         }
     }
 
@@ -249,7 +249,11 @@ final class Link implements Phase {
             // For example, no memory for a buffer. A dequeued message may be lost, so the link must break. Break it
             // before logging, which may also run out of memory.
             breakHere("a message could not be written: " + e);
-            LOG.error("Could not write a message to peer {}; the link was broken", connector.peer, e);
+            LOG.error(
+                    "[{}] Could not write a message to peer {}; the link was broken",
+                    theirs.cluster(),
+                    connector.peer,
+                    e);
         } finally {
             draining = false;
         }

@@ -34,13 +34,13 @@ final class LinkErrorReporter {
         private long notifiedNanos;
     }
 
-    private final PeerId self;
+    private final String label;
     private final LinkListener listener;
     // Bounded: one entry per kind for each peer with a known address, and for all other peers together.
     private final Map<Subject, RateLimit> rateLimits = new HashMap<>();
 
-    LinkErrorReporter(PeerId self, LinkListener listener) {
-        this.self = self;
+    LinkErrorReporter(String label, LinkListener listener) {
+        this.label = label;
         this.listener = listener;
     }
 
@@ -71,9 +71,9 @@ final class LinkErrorReporter {
 
     private void log(Kind kind, String reason, String times) {
         if (kind == Kind.UNREACHABLE) {
-            LOG.info("Peer {}: {}{}", self, reason, times);
+            LOG.info("{}: {}{}", label, reason, times);
         } else {
-            LOG.warn("Peer {}: {}{}", self, reason, times);
+            LOG.warn("{}: {}{}", label, reason, times);
         }
     }
 }

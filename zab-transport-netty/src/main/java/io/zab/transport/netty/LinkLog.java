@@ -1,6 +1,5 @@
 package io.zab.transport.netty;
 
-import io.zab.PeerId;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class LinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    private final PeerId self;
+    private final String label;
     private final LinkListener listener;
     private final LogRate dialOnlyUp = new LogRate();
     private final LogRate dialOnlyDown = new LogRate();
@@ -26,9 +25,14 @@ final class LinkLog {
     private final LogRate dialOnlyTimeouts = new LogRate();
     private boolean warnedOfLoopback;
 
-    LinkLog(PeerId self, LinkListener listener) {
+    LinkLog(String label, LinkListener listener) {
         this.listener = listener;
-        this.self = self;
+        this.label = label;
+    }
+
+    /** Returns the start of a node's log lines. It names the cluster, because several may share a transport. */
+    static String label(Hello own) {
+        return "[" + own.cluster() + "] Peer " + own.peer();
     }
 
     void up(Hello mine, Hello theirs, Connection connection, boolean expectsTls) {
@@ -62,9 +66,9 @@ final class LinkLog {
         if (listening instanceof InetSocketAddress own && own.getAddress().isLoopbackAddress()) {
             warnedOfLoopback = true;
             LOG.warn(
-                    "Peer {}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
+                    "{}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
                             + " listen address with {}",
-                    self,
+                    label,
                     own,
                     other,
                     listener.nameSettings("NettyTransport.builder().bindHost(\"0.0.0.0\")"));
@@ -74,11 +78,11 @@ final class LinkLog {
     private void log(Hello theirs, LogRate dialOnlyRate, boolean warn, String text) {
         String suffix = theirs.listens() ? "" : dialOnlyRate.admit(System.nanoTime());
         if (suffix == null) {
-            LOG.debug("Peer {}: {}", self, text);
+            LOG.debug("{}: {}", label, text);
         } else if (warn) {
-            LOG.warn("Peer {}: {}{}", self, text, suffix);
+            LOG.warn("{}: {}{}", label, text, suffix);
         } else {
-            LOG.info("Peer {}: {}{}", self, text, suffix);
+            LOG.info("{}: {}{}", label, text, suffix);
         }
     }
 

@@ -59,6 +59,7 @@ final class NettyEndpoint implements Endpoint {
     private final NettyTransport transport;
     private final EventLoop loop;
     private final PeerId self;
+    private final String label;
     private final Supplier<Hello> hello;
     private final LinkListener listener;
     private final LinkErrorReporter linkErrors;
@@ -98,13 +99,14 @@ final class NettyEndpoint implements Endpoint {
         this.transport = transport;
         this.loop = loop;
         this.self = self;
+        this.label = LinkLog.label(hello.get());
         this.hello = hello;
         this.listener = listener;
-        this.linkErrors = new LinkErrorReporter(self, listener);
+        this.linkErrors = new LinkErrorReporter(label, listener);
         this.tls = transport.newTls(hello, this::execute);
         this.level = level;
         this.callers = new CallerCheck(addresses);
-        this.linkLog = new LinkLog(self, listener);
+        this.linkLog = new LinkLog(label, listener);
         this.inboundHandshakes = new PendingHandshakes(tls != null, level);
         this.connectors = new PeerConnectors(this, self, addresses);
         this.addressBook = new AddressBook(this, addresses.get(self), transport.forgetMillis());
@@ -146,7 +148,7 @@ final class NettyEndpoint implements Endpoint {
                 var unused = server.close();
                 return;
             }
-            LOG.info("Peer {}: listening on {}", self, server.localAddress());
+            LOG.info("{}: listening on {}", label, server.localAddress());
             if (bound.localAddress() instanceof InetSocketAddress local) {
                 addressHints.onListening(local);
             }
@@ -191,6 +193,10 @@ final class NettyEndpoint implements Endpoint {
 
     PeerId self() {
         return self;
+    }
+
+    String label() {
+        return label;
     }
 
     Hello hello() {
@@ -312,7 +318,7 @@ final class NettyEndpoint implements Endpoint {
         try {
             loop.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
-            LOG.trace("Peer {}: dropping a task because the event loop has stopped", self, e);
+            LOG.trace("{}: dropping a task because the event loop has stopped", label, e);
         }
     }
 
@@ -321,7 +327,7 @@ final class NettyEndpoint implements Endpoint {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("Peer {}: a network task failed", self, e);
+            LOG.error("{}: a network task failed", label, e);
         } catch (Error e) {
             listener.failed(e);
         }
@@ -445,8 +451,8 @@ final class NettyEndpoint implements Endpoint {
             }
             if (!Waiting.uninterruptibly(until, left -> closeFinished.await(left, TimeUnit.NANOSECONDS))) {
                 LOG.warn(
-                        "Peer {}: close() gave up waiting for a listener call to return; {}",
-                        self,
+                        "{}: close() gave up waiting for a listener call to return; {}",
+                        label,
                         transport.loops().stackTraces());
             }
         }
@@ -476,7 +482,7 @@ final class NettyEndpoint implements Endpoint {
                 connector.close();
             } catch (RuntimeException | Error e) {
                 // An exception from the listener must not leave the other links open.
-                LOG.error("Peer {}: closing the link to peer {} failed", self, connector.peer, e);
+                LOG.error("{}: closing the link to peer {} failed", label, connector.peer, e);
             }
         }
         for (Channel rest : List.copyOf(channels)) {

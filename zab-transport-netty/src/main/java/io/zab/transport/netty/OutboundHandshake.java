@@ -373,7 +373,7 @@ final class OutboundHandshake implements Phase {
     /** A failure at a hint says nothing about the settings, so it must not replace the report on the listed address. */
     private void report(LinkErrorReporter.Kind kind, String reason) {
         if (toHint) {
-            LOG.debug("Peer {}: following an address hint failed: {}", endpoint.self(), reason);
+            LOG.debug("{}: following an address hint failed: {}", endpoint.label(), reason);
         } else {
             endpoint.reportError(kind, connector.peer, reason);
         }

@@ -186,7 +186,11 @@ final class PortBinder {
         }
         if (!reason.equals(loggedWait)) {
             loggedWait = reason;
-            LOG.warn("Peer {}: cannot listen yet, because {}. Retrying for up to {} ms", self, reason, limitMillis);
+            LOG.warn(
+                    "{}: cannot listen yet, because {}. Retrying for up to {} ms",
+                    endpoint.label(),
+                    reason,
+                    limitMillis);
         }
         if (endpoint.awaitClosed(RETRY_MILLIS)) {
             throw new StartException(

@@ -52,7 +52,10 @@ class TlsMigrationTest {
         assertThat(peers.security(2).plaintextAllowed()).isTrue();
         assertThat(peers.security(3).plaintextAllowed()).isFalse();
         assertThat(peers.security(3).tlsEnabled()).isTrue();
-        assertThat(peers.logged("WARN Peer 2: accepting plaintext connections")).hasSize(1);
+        assertThat(peers.logged("accepting plaintext connections"))
+                .singleElement()
+                .asString()
+                .containsPattern("^WARN \\[[\\w.-]+] Peer 2: ");
         assertThat(peers.logged("is up without TLS")).singleElement().asString().contains("Peer 2: link to peer 1");
 
         one.close();
