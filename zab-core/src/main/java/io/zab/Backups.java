@@ -5,7 +5,6 @@ import io.zab.runtime.backup.FirstBackup;
 import io.zab.runtime.backup.MountLoader;
 import io.zab.runtime.backup.Salvage;
 import io.zab.runtime.mount.MountSpec;
-import io.zab.runtime.ondisk.SourceCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +37,8 @@ public final class Backups {
                 && files.isOfClosed()
                 && mount.isUnused()
                 && mount.machine() instanceof OnDiskState store) {
-            Path parent = Objects.requireNonNull(file, "file").toAbsolutePath().resolveSibling("");
-            FirstBackup.requireOutside(source, file);
-            SourceCheck.run(mount.machine(), store, files, files.source(), parent);
+            FirstBackup.checkSource(
+                    mount.machine(), store, files, files.source(), Objects.requireNonNull(file, "file"));
         }
         Snapshot adopted =
                 mount.machine() instanceof VersionedSchema schema ? schema.adoptSchema(mount.version(), state) : state;

@@ -26,9 +26,18 @@ record EarlyUse(SqlText statement, @Nullable Object column, Throwable failure) {
         if (statement.verb().equals("PRAGMA")) {
             return; // It would act when it is compiled.
         }
+        String missing = missingName();
+        if (failure.toString().contains("foreign key mismatch")
+                || (column == null
+                        && missing != null
+                        && !mentions(statement.sql(), missing)
+                        && failure instanceof SQLException)) {
+            return; // A key, a trigger or a view is broken, whatever the release.
+        }
         List<String> now = columns(db);
-        boolean byMapper = !(failure instanceof SQLException) && mentions(failure.toString(), "columns?");
-        if ((now != null && column == null && !byMapper) || (now == null && isPartOf(command))) {
+        boolean byMapper = !(failure instanceof SQLException) && mentions(failure.toString(), "(column|field)s?");
+        if ((now != null && column == null && !byMapper)
+                || (now == null && contains(command, statement.sql().strip()))) {
             return;
         }
         try (TrialSchema trial = TrialSchema.copyOf(db)) {
@@ -50,16 +59,27 @@ record EarlyUse(SqlText statement, @Nullable Object column, Throwable failure) {
         }
     }
 
-    private boolean isPartOf(Transaction command) {
+    /** Returns whether it lacks a table or column that the command does not name. */
+    boolean lacksOwnName(Transaction command) {
+        String missing = missingName();
+        return column == null && missing != null && !contains(command, missing);
+    }
+
+    private @Nullable String missingName() {
+        Matcher missing = MISSING.matcher(failure.toString());
+        return missing.find() ? missing.group(1) : null;
+    }
+
+    private static boolean contains(Transaction command, String text) {
         return StandardCharsets.UTF_8
                 .decode(command.payload().duplicate().rewind())
                 .toString()
-                .contains(statement.sql().strip());
+                .contains(text);
     }
 
     private boolean explains(TrialSchema trial, String script, @Nullable List<String> now) throws SQLException {
-        Matcher missing = MISSING.matcher(failure.toString());
-        if (!trial.run(script).isEmpty() && missing.find() && mentions(script, missing.group(1))) {
+        String missing = missingName();
+        if (!trial.run(script).isEmpty() && missing != null && mentions(script, missing)) {
             return true; // The script has a mistake, so only its text shows what it should create.
         }
         List<String> then = columns(trial.db);

@@ -55,6 +55,9 @@ abstract class GuardedConnection {
     /** The statements and result sets that may hold a view. */
     private final Set<Handle> cursors = new LinkedHashSet<>();
 
+    /** The open result sets of metadata, which have no statement. */
+    private final Set<Handle> listings = new LinkedHashSet<>();
+
     private final GeneratedKeys keys = new GeneratedKeys();
     private int savepoints;
     private int rollbacks;
@@ -80,7 +83,7 @@ abstract class GuardedConnection {
 
     /** Surrounds each call of the application, outside the monitor. */
     @Nullable
-    Object around(String method, Object[] args, Call call) throws SQLException {
+    Object around(Object handle, String method, Object[] args, Call call) throws SQLException {
         return call.run();
     }
 
@@ -129,11 +132,11 @@ abstract class GuardedConnection {
     }
 
     final synchronized boolean isUnused() {
-        return cursors.isEmpty() && unclosed.stream().noneMatch(Statement.class::isInstance);
+        return listings.isEmpty() && unclosed.stream().noneMatch(Statement.class::isInstance);
     }
 
-    final synchronized int cursors() {
-        return cursors.size();
+    final synchronized boolean hasCursorBesides(@Nullable Object handle) {
+        return cursors.size() > (cursors.contains(handle) ? 1 : 0);
     }
 
     final synchronized void closeCursors() throws SQLException {
@@ -165,6 +168,8 @@ abstract class GuardedConnection {
         /** Whether the cache has got this statement back. */
         private boolean released;
 
+        private @Nullable KeptStatement standIn;
+
         private final @Nullable Object parent;
         private final int rollbacksBefore = rollbacks;
         private final int writesBefore = writes;
@@ -184,13 +189,17 @@ abstract class GuardedConnection {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws SQLException {
             Object[] args = given == null ? NO_ARGUMENTS : given;
-            return around(method.getName(), args, () -> dispatch(proxy, method, args));
+            return around(this, method.getName(), args, () -> dispatch(proxy, method, args));
         }
 
         private @Nullable Object dispatch(Object proxy, Method method, Object[] args) throws SQLException {
             synchronized (GuardedConnection.this) {
                 if (owner.released && !ended) {
-                    KeptStatement closed = db.statements.closed();
+                    if (method.getName().equals("close") || method.getName().equals("isClosed")) {
+                        return true;
+                    }
+                    KeptStatement closed = owner.standIn != null ? owner.standIn : db.statements.closed();
+                    owner.standIn = closed;
                     target = target instanceof Statement ? closed : closed.resultSet();
                 }
                 return switch (method.getName()) {
@@ -213,12 +222,13 @@ abstract class GuardedConnection {
         }
 
         private @Nullable Object close(Method method, Object[] args) throws SQLException {
+            listings.remove(this);
             cursors.remove(owner);
             if (ended || !unclosed.remove(target)) {
                 return null;
             }
             if (target instanceof KeptStatement kept) {
-                released = true;
+
                 unclosed.remove(kept.resultSet());
             }
             return call(method, args);
@@ -302,6 +312,7 @@ abstract class GuardedConnection {
                 child.owner = owner;
             } else if (result instanceof ResultSet) {
                 cursors.add(child);
+                listings.add(child);
             }
             return child.as(method.getReturnType());
         }
@@ -364,7 +375,7 @@ abstract class GuardedConnection {
             try {
                 keys.beforeCall(target, method.getName());
                 if (target instanceof KeptStatement kept && method.getName().equals("close")) {
-                    db.statements.give(kept);
+                    released = db.statements.give(kept);
                     return null;
                 }
                 Object result = method.invoke(target, args);

@@ -3,6 +3,7 @@ package io.zab.sqlite;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.sql.SQLException;
+import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /** Checks a database's pages and indexes for a backup, which copies them unread. */
@@ -31,8 +32,11 @@ final class Integrity {
         } catch (SQLException e) {
             if (e.getErrorCode() == SQLiteErrorCode.SQLITE_CORRUPT.code) {
                 throw corrupt(e.toString());
+            } else if (Failures.isLocal(e)) {
+                throw e;
             }
-            throw e;
+            // An expression of the schema fails for some row.
+            LoggerFactory.getLogger(Sqlite.class).warn("A backup's integrity check ended early: {}", e.getMessage());
         }
     }
 

@@ -41,7 +41,7 @@ final class JavaFunction extends Function {
         } catch (Throwable t) {
             // SQLite reports any failure of a function as bad SQL.
             if (Failures.isLocal(t)) {
-                db.onCallbackFailure.accept(new SQLException(t));
+                db.onCallbackFailure.accept(new SQLException("a function of the application or of zab threw " + t, t));
             }
             error(t instanceof SQLException ? String.valueOf(t.getMessage()) : t.toString());
         }

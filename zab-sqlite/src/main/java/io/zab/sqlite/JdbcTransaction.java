@@ -21,6 +21,9 @@ final class JdbcTransaction {
 
     private long changesAtBegin;
 
+    /** Whether the driver would have rolled this transaction back. */
+    private boolean doomed;
+
     JdbcTransaction(Database db, Connection lent, Check beforeCommit) {
         this.db = db;
         this.lent = lent;
@@ -54,6 +57,10 @@ final class JdbcTransaction {
         return null;
     }
 
+    void onRollbackAction() {
+        doomed = open;
+    }
+
     private void begin() throws SQLException {
         if (!open) {
             execute("SAVEPOINT");
@@ -64,10 +71,15 @@ final class JdbcTransaction {
 
     private void end(boolean commit) throws SQLException {
         if (commit) {
+            if (doomed) {
+                end(false);
+                throw new SQLException("cannot commit - a statement with OR ROLLBACK has failed");
+            }
             beforeCommit.run();
             execute("RELEASE");
             open = false;
         } else {
+            doomed = false;
             execute("ROLLBACK TO"); // The savepoint stays, and begins the next transaction.
             changesAtBegin = db.connection.getDatabase().total_changes();
         }

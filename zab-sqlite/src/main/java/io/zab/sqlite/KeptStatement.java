@@ -37,7 +37,12 @@ final class KeptStatement extends JDBC4PreparedStatement {
     /** Returns false if it must be closed instead. That reports the error of a write whose rows were never requested. */
     @SuppressWarnings("NullAway") // The driver's fields are not annotated.
     boolean reset() throws SQLException {
-        if (failed || pointer.isClosed() || resultsWaiting || isCloseOnCompletion()) {
+        if (failed
+                || pointer.isClosed()
+                || resultsWaiting
+                || batchQueryCount > 0
+                || rs.maxRows != 0
+                || isCloseOnCompletion()) {
             return false;
         }
         clearGeneratedKeys();
@@ -45,7 +50,7 @@ final class KeptStatement extends JDBC4PreparedStatement {
         pointer.safeRunInt(DB::clear_bindings);
         clearBatch();
         batch = null;
-        rs.maxRows = 0;
+
         updateCount = 0;
         exhaustedResults = false;
         return true;

@@ -30,8 +30,10 @@ final class ReadSource implements DataSource {
 
     /** Returns once the last commit is as new as this source promises. */
     Readers awaitReaders() throws SQLException {
-        if (Writer.isInCommand()) {
-            throw new SQLException("A data source was used in apply. Use the connection that apply receives");
+        String thread = Thread.currentThread().getName();
+        if (thread.startsWith("zab-") && thread.endsWith("-apply")) {
+            throw new SQLException(
+                    "A data source cannot wait for the node on its apply thread. Use the connection that apply receives, or Sqlite.read in a read");
         }
         Readers readers = known;
         if (local && readers != null && !readers.isClosed() && !readers.wal.isWriting() && !mount.isSuspended()) {

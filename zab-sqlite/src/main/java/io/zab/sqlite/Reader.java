@@ -34,7 +34,7 @@ final class Reader extends GuardedConnection implements AutoCloseable {
     /** Without a transaction, SQLite keeps a view only while a cursor is open. */
     void beginView(boolean transaction, long waitNanos) throws SQLException {
         if (!hasView) {
-            pool.wal.admit(this, waitNanos);
+            pool.wal.admit(this, waitNanos, db.cancelled);
         }
         synchronized (this) {
             hasView = true;
@@ -75,9 +75,9 @@ final class Reader extends GuardedConnection implements AutoCloseable {
 
     @Override
     @Nullable
-    Object around(String method, Object[] args, Call call) throws SQLException {
+    Object around(Object handle, String method, Object[] args, Call call) throws SQLException {
         SourceConnection user = source;
-        return user == null ? call.run() : user.around(this, method, args, call);
+        return user == null ? call.run() : user.around(this, handle, method, args, call);
     }
 
     @Override
@@ -94,7 +94,7 @@ final class Reader extends GuardedConnection implements AutoCloseable {
                     "The node has closed or replaced its database. Run the query again");
         } else if (source != null && (revoked || (hasView && isOverdue()))) {
             throw new SQLTimeoutException(
-                    "The statement is closed, or its view is too old. Close result sets and end transactions within "
+                    "The statement has timed out or is closed, or its view is too old. Close result sets and end transactions within "
                             + SourceConnection.VIEW_SECONDS + " s, or call setQueryTimeout");
         } else if (failure != null) {
             throw new SQLException("The query may have lost its view after " + failure + ". Run it again", failure);

@@ -8,6 +8,8 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,11 @@ final class SourceConnection implements InvocationHandler {
     private boolean autoCommit = true;
     private boolean inTransaction;
     private boolean inCall;
-    private long timeoutSeconds = VIEW_SECONDS;
+
+    /** By statement. */
+    private final Map<Object, Integer> timeouts = new WeakHashMap<>();
+
+    private long viewDeadline;
     private volatile long deadline;
     private volatile boolean closed;
 
@@ -86,9 +92,15 @@ final class SourceConnection implements InvocationHandler {
             case "isReadOnly" -> true;
             case "getAutoCommit" -> autoCommit;
             case "unwrap" -> GuardedConnection.unwrap(proxy, (Class<?>) args[0]);
-            case "getMetaData" -> proxy(DatabaseMetaData.class, (self, asked, given) -> forward(true, asked, given));
+            case "getMetaData" -> proxy(DatabaseMetaData.class, (self, asked, given) -> describe(asked, given));
             default -> forward(false, method, args);
         };
+    }
+
+    /** A pool does not close a result set of metadata, so that must not hold this connection's view. */
+    private @Nullable Object describe(Method method, Object[] args) throws Throwable {
+        return (method.getReturnType() == ResultSet.class && !closed ? new SourceConnection(source) : this)
+                .forward(true, method, args);
     }
 
     private synchronized @Nullable Object forward(boolean toMetaData, Method method, Object[] args) throws Throwable {
@@ -100,7 +112,7 @@ final class SourceConnection implements InvocationHandler {
         inCall = true;
         try {
             if (toMetaData && mayRead) {
-                beginView(loan);
+                beginView(loan, this, false);
             }
             Object target = toMetaData ? loan.lent.getMetaData() : loan.lent;
             return Proxy.getInvocationHandler(target).invoke(target, method, args);
@@ -131,7 +143,6 @@ final class SourceConnection implements InvocationHandler {
             }
             loan = readers.lend(() -> System.nanoTime() - deadline >= 0);
             reader = loan;
-            timeoutSeconds = VIEW_SECONDS;
         }
         if (!loan.hasView()) {
             setDeadline(VIEW_SECONDS);
@@ -146,7 +157,8 @@ final class SourceConnection implements InvocationHandler {
 
     /** Surrounds each call of a statement or result set. */
     @Nullable
-    Object around(Reader loan, String method, Object[] args, GuardedConnection.Call call) throws SQLException {
+    Object around(Reader loan, Object handle, String method, Object[] args, GuardedConnection.Call call)
+            throws SQLException {
         if (method.equals("getConnection")) {
             return proxy;
         } else if (method.equals("cancel") && loan.equals(reader) && loan.hasView()) {
@@ -160,9 +172,12 @@ final class SourceConnection implements InvocationHandler {
             inCall = true;
             try {
                 if (method.equals("setQueryTimeout")) {
-                    timeoutSeconds = (int) args[0] > 0 ? (int) args[0] : VIEW_SECONDS;
+                    timeouts.put(handle, (int) args[0]);
                 } else if (method.startsWith("execute")) {
-                    beginView(loan);
+                    // A pool's test query must not fix the view of the next borrower's transaction.
+                    boolean readsNoTable =
+                            args.length > 0 && args[0] instanceof String sql && sql.matches("(?i)\\s*SELECT \\d+\\W*");
+                    beginView(loan, handle, inTransaction || (!autoCommit && !readsNoTable));
                 }
                 return call.run();
             } catch (SQLException e) {
@@ -174,25 +189,38 @@ final class SourceConnection implements InvocationHandler {
         }
     }
 
-    private void beginView(Reader loan) throws SQLException {
+    private void beginView(Reader loan, Object statement, boolean transaction) throws SQLException {
+        if (!inTransaction && loan.hasView() && !loan.hasCursorBesides(statement)) {
+            loan.endView();
+        }
         loan.requireUsable();
-        if (!inTransaction && !current && loan.cursors() <= 1) {
-            source.awaitReaders();
+        long timeout = TimeUnit.SECONDS.toNanos(timeouts.getOrDefault(statement, 0));
+        long limit = Math.max(timeout, TimeUnit.SECONDS.toNanos(VIEW_SECONDS));
+        boolean isNew = !loan.hasView();
+        if (isNew) {
+            if (!current) {
+                source.awaitReaders();
+            }
+            deadline = System.nanoTime() + 2 * limit; // This bounds the wait for the WAL.
         }
-        if (!loan.hasView()) {
-            setDeadline(2 * timeoutSeconds); // It must not be revoked while it waits.
-            loan.beginView(!autoCommit, TimeUnit.SECONDS.toNanos(timeoutSeconds) / 3);
-            setDeadline(timeoutSeconds);
+        loan.beginView(transaction, limit / 3);
+        long now = System.nanoTime();
+        if (isNew || now + timeout - viewDeadline > 0) {
+            viewDeadline = now + (isNew ? limit : timeout);
         }
+        deadline = timeout > 0 ? now + timeout : viewDeadline;
         current = false;
-        inTransaction = !autoCommit;
+        inTransaction = transaction;
     }
 
     private void afterCall(Reader loan) throws SQLException {
         inCall = false;
+        if (loan.hasView() && !loan.isLost()) {
+            deadline = viewDeadline;
+        }
         if (!inTransaction && loan.isUnused()) {
             release();
-        } else if (!inTransaction && loan.hasView() && loan.cursors() == 0) {
+        } else if (!inTransaction && loan.hasView() && !loan.hasCursorBesides(null)) {
             loan.endView();
         }
     }

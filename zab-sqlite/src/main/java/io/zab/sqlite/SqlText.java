@@ -93,10 +93,17 @@ record SqlText(String sql, String keywords, String names, String verb) {
 
     /** Returns an error's message with the start of this statement, on one line. */
     String describe(Throwable error) {
+        return oneLine(error.getMessage() + ", in ") + quoted();
+    }
+
+    private static String oneLine(String text) {
+        return text.replaceAll("[\\s\\p{Cc}]+", " ");
+    }
+
+    String quoted() {
         String text = sql.substring(keywords.length() - keywords.stripLeading().length())
                 .strip();
-        return (error.getMessage() + ", in \"" + (text.length() > 200 ? text.substring(0, 200) + "..." : text) + '"')
-                .replaceAll("[\\s\\p{Cc}]+", " ");
+        return '"' + oneLine(text.length() > 200 ? text.substring(0, 200) + "..." : text) + '"';
     }
 
     private static String firstWord(String text) {

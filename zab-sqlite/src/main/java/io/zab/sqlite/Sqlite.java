@@ -35,7 +35,7 @@ public final class Sqlite {
 
     /**
      * Returns read-only connections whose SQL runs on the caller's thread. Each sees all writes that were acknowledged before it was
-     * obtained. It needs no pool. A transaction or an open result set sees one commit, for 30 s or its first statement's query timeout.
+     * obtained. It needs no pool. A transaction or an open result set sees one commit, for 30 s or a statement's longer query timeout.
      * Without a quorum, or while the node replaces its database, a call throws {@link java.sql.SQLTransientException}.
      */
     public static DataSource dataSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount) {

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +44,10 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     private final Warnings warnings = new Warnings();
     private String scriptHistory = "";
     private int activeVersion;
+
+    /** When an empty database was opened. Earlier commands are history, and scripts that seem pending may have run long ago. */
+    private Instant rebuiltAt = Instant.MIN;
+
     private volatile TrialSchema.@Nullable Problem problem;
 
     /** What {@code apply} has thrown, for {@link #rejected}. */
@@ -135,16 +140,19 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         if (run.thrown != null
                 && !(run.thrown instanceof CommandRejectedException)
                 && Failures.unwrap(run.thrown) == null) {
-            if (run.lastStatement != null) {
-                requireNotEarly(new EarlyUse(run.lastStatement, null, run.thrown), transaction);
+            for (SqlText query : run.wildcardQueries) {
+                requireNotEarly(new EarlyUse(query, null, run.thrown), transaction);
             }
             warnings.onException(run.thrown, transaction);
         }
     }
 
     private void requireNotEarly(EarlyUse use, Transaction transaction) {
+        // In a rebuild, all nodes may have rejected the command before a later script corrected the schema.
+        boolean likely =
+                !transaction.leaderTime().isBefore(rebuiltAt) || (thrown != null && use.lacksOwnName(transaction));
         try {
-            if (activeVersion < latestSchemaVersion()) {
+            if (likely && activeVersion < latestSchemaVersion()) {
                 use.check(opened().writer().db, migrations.scripts, activeVersion, transaction);
             }
         } catch (SQLException e) {
@@ -199,6 +207,7 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
         try {
             database = OpenDatabase.in(folder, migrations, this::defineFunctions);
             readSchema();
+            rebuiltAt = activeVersion == 0 ? Instant.now() : Instant.MIN;
             return (byte[]) opened().writer().db.value("SELECT bookmark FROM zab_state");
         } catch (SQLException e) {
             close();

@@ -14,7 +14,7 @@ final class StatementCache {
 
     private final SQLiteConnection connection;
     private final Map<String, KeptStatement> idle = new LinkedHashMap<>();
-    private @Nullable KeptStatement closed;
+
     private boolean suspended;
 
     StatementCache(SQLiteConnection connection) {
@@ -30,8 +30,8 @@ final class StatementCache {
         return found;
     }
 
-    /** Keeps or closes the statement. */
-    void give(KeptStatement statement) throws SQLException {
+    /** Keeps the statement and returns true, or closes it. */
+    boolean give(KeptStatement statement) throws SQLException {
         String verb = statement.text.verb();
         boolean repeatable = verb.equals("SELECT") || Script.CHANGES_ROWS.contains(verb);
         if (suspended
@@ -40,9 +40,11 @@ final class StatementCache {
                 || !statement.reset()
                 || idle.putIfAbsent(statement.source, statement) != null) {
             statement.close();
+            return false;
         } else if (idle.size() > STATEMENTS_MAX) {
             closeOldest();
         }
+        return true;
     }
 
     private void closeOldest() throws SQLException {
@@ -60,12 +62,10 @@ final class StatementCache {
         }
     }
 
-    /** Returns a statement that answers for those that the application has closed, because they may have a new user. */
+    /** Returns a statement that answers for one that the application has closed, because that may have a new user. */
     KeptStatement closed() throws SQLException {
-        if (closed == null) {
-            closed = new KeptStatement(connection, "", SqlText.of(""), "SELECT 1");
-            closed.close();
-        }
+        KeptStatement closed = new KeptStatement(connection, "", SqlText.of(""), "SELECT 1");
+        closed.close();
         return closed;
     }
 }

@@ -81,22 +81,27 @@ final class TrialSchema implements AutoCloseable {
             pending.add(version);
         }
         for (Problem found; (found = attempt(db, scripts, pending)) != null; ) {
-            int index = pending.indexOf(found.version);
-            if (scripts.isPlain(found.version) && !isCorrectedCopy(db, scripts, pending, index)) {
+
+            if (scripts.isPlain(found.version) && !isCorrectedCopy(db, scripts, pending, found)) {
                 return found;
             }
-            pending.remove(index);
+            pending.remove((Integer) found.version);
         }
         return null;
     }
 
     /** An earlier script may fail on the data, which the first one does not have. Its copy compiles only without it. */
-    private static boolean isCorrectedCopy(Database db, Scripts scripts, List<Integer> pending, int index)
+    private static boolean isCorrectedCopy(Database db, Scripts scripts, List<Integer> pending, Problem found)
             throws SQLException {
+        int index = pending.indexOf(found.version);
+        boolean createsTwice = found.text.contains("already exists") || found.text.contains("duplicate column");
         for (int failed = index - 1; failed >= 0 && pending.get(failed) > 1; failed--) {
             List<Integer> without = new ArrayList<>(pending.subList(0, failed));
             without.add(pending.get(index));
-            if (attempt(db, scripts, without) == null) {
+            boolean repeats = createsTwice
+                    || SqlText.of(scripts.text(pending.get(failed))).statements().stream()
+                            .anyMatch(statement -> found.text.contains(statement.quoted()));
+            if (repeats && attempt(db, scripts, without) == null) {
                 return true;
             }
         }

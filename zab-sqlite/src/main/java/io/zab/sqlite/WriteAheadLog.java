@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes SQLite's WAL durable on request, and keeps it small.
@@ -132,22 +133,27 @@ final class WriteAheadLog implements Closeable {
     /**
      * Overlapping queries keep SQLite from ever reusing the WAL. So while that is large, a new query waits for the open ones, unless one of
      * them has already run far longer than any other.
+     *
+     * @param waitNanos a third of the query's time. If the WAL keeps growing, a query that may be one of the long ones waits longer
      */
-    synchronized void admit(Object query, long waitNanos) throws SQLException {
+    synchronized void admit(Object query, long waitNanos, BooleanSupplier cancelled) throws SQLException {
         long now = System.nanoTime();
         try {
-            for (long until = now + waitNanos;
+            long allowed = bytes > 2 * LARGE_BYTES && waitNanos > longestNanos / 3
+                    ? Math.max(waitNanos, 2 * longestNanos)
+                    : waitNanos;
+            for (long until = now + allowed;
                     bytes > Math.max(LARGE_BYTES, retryAbove) && copies == 0 && file.isOpen();
                     now = System.nanoTime()) {
                 long oldest =
                         queries.isEmpty() ? now : queries.values().iterator().next();
                 long left = Math.min(until - now, oldest + Math.max(SECOND, 2 * longestNanos) - now);
-                if (left <= 0) {
+                if (left <= 0 || cancelled.getAsBoolean()) {
                     break;
                 } else if (queries.isEmpty() && !writing) {
                     resetIfUnread();
                 } else {
-                    TimeUnit.NANOSECONDS.timedWait(this, left);
+                    TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, SECOND / 10));
                 }
             }
         } catch (InterruptedException e) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.Codes;
 
 /**
  * Runs commands as savepoints of one transaction, which only {@link #commit} ends. Confined to the apply thread.
@@ -26,7 +27,6 @@ final class Writer implements AutoCloseable {
     private static final long REPEATABLE_BYTES_MAX = 64 << 20;
     private static final int COMMAND_OVERHEAD_BYTES = 200;
     private static final int FAILED_SQL_MAX = 1000;
-    private static final ThreadLocal<Boolean> IN_COMMAND = ThreadLocal.withInitial(() -> false);
 
     private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
 
@@ -122,10 +122,6 @@ final class Writer implements AutoCloseable {
         if (running != null) {
             schema.timeCalls.onClockRead(function, running.executing);
         }
-    }
-
-    static boolean isInCommand() {
-        return IN_COMMAND.get();
     }
 
     boolean isOnApplyThread() {
@@ -381,8 +377,8 @@ final class Writer implements AutoCloseable {
         /** Whether the command has written since then, as code does that falls back to other SQL. */
         boolean recovered;
 
-        @Nullable
-        SqlText lastStatement;
+        /** The statements whose columns a script may change. */
+        final Set<SqlText> wildcardQueries = new HashSet<>();
 
         private @Nullable SqlText executing;
 
@@ -397,7 +393,7 @@ final class Writer implements AutoCloseable {
         private <T extends @Nullable Object> T run(Work<T> work) throws SQLException {
             T result;
             running = this;
-            IN_COMMAND.set(true);
+
             db.onCallbackFailure = hidden -> {
                 onFailure(hidden);
                 rejection = hidden;
@@ -406,7 +402,6 @@ final class Writer implements AutoCloseable {
                 result = work.run(this);
             } finally {
                 running = null;
-                IN_COMMAND.set(false);
             }
             requireUsable();
             jdbc.requireCommitted();
@@ -506,6 +501,11 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onFailedSql(SqlText statement, @Nullable Object column, Throwable error) {
+            if (error instanceof SQLException sql
+                    && sql.getErrorCode() == Codes.SQLITE_CONSTRAINT
+                    && !statement.withAbortForRollback().equals(statement.sql())) {
+                jdbc.onRollbackAction();
+            }
             if ((column != null || Failures.has(error, SQLiteErrorCode.SQLITE_ERROR))
                     && failedSql.size() < FAILED_SQL_MAX) {
                 failedSql.put(column + statement.sql(), new EarlyUse(statement, column, error));
@@ -520,7 +520,9 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onExecuted(SqlText statement) {
-            lastStatement = statement;
+            if (statement.keywords().indexOf('*') >= 0 && wildcardQueries.size() < FAILED_SQL_MAX) {
+                wildcardQueries.add(statement);
+            }
             recovered |= Script.CHANGES_ROWS.contains(statement.verb());
             try {
                 // The update hook misses tables without a rowid, and a DELETE of all rows.

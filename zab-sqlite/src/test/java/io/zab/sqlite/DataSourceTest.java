@@ -117,6 +117,22 @@ class DataSourceTest {
     }
 
     @Test
+    void whatAPoolLeavesOpenFixesNoView() throws SQLException {
+        try (Connection db = source(false).getConnection()) {
+            assertThat(db.getMetaData().getTables(null, null, "t", null).next()).isTrue();
+            db.setAutoCommit(false);
+            try (var test = db.createStatement()) {
+                test.execute("SELECT 1");
+            }
+            insert(2);
+            assertThat(execute(db, COUNT)).isEqualTo("1");
+        }
+        assertThatThrownBy(
+                        cluster.get(1).read(state -> Jdbi.create(source(true)).open())::get)
+                .hasMessageContaining("apply thread");
+    }
+
+    @Test
     void forgottenConnectionBlocksNeitherACopyNorAClose() throws SQLException {
         insert(1);
         Connection db = source(false).getConnection();

@@ -51,10 +51,9 @@ class PendingScriptTest {
                 db -> db.createStatement().executeQuery("SELECT * FROM notes").getTimestamp("author"),
                 db -> db.prepareStatement("SELECT * FROM notes").executeQuery().getString(2),
                 db -> Jdbi.create(db)
-                        .open()
-                        .select("SELECT * FROM notes")
-                        .map(ConstructorMapper.of(Note.class))
-                        .list(),
+                        .inTransaction(handle -> handle.select("SELECT * FROM notes")
+                                .map(ConstructorMapper.of(Note.class))
+                                .list()),
                 db -> {
                     var batch = db.createStatement();
                     batch.addBatch("DELETE FROM tags");
@@ -67,14 +66,29 @@ class PendingScriptTest {
                 })) {
             try (var db = new DrivenDatabase(root, scripts, functions -> {})) {
                 db.run("INSERT INTO notes VALUES ('milk')");
+                db.crash();
                 assertThatThrownBy(() -> db.run(early)).hasMessageMatching("(?s).*(script 2 has not run|author).*");
             }
         }
     }
 
     @Test
+    void scriptThatCorrectsTheSchemaStopsNeitherARebuildNorItsRollout() throws IOException {
+        try (var db = new DrivenDatabase(
+                root,
+                FIRST + "; CREATE TABLE c (text REFERENCES notes (text))",
+                "CREATE UNIQUE INDEX once ON notes (text)")) {
+            assertThat(db.run("INSERT INTO notes VALUES (1) ON CONFLICT (text) DO NOTHING"))
+                    .contains("ON CONFLICT clause");
+            db.copy();
+            assertThat(db.run("INSERT INTO c VALUES (1)")).contains("foreign key mismatch");
+        }
+    }
+
+    @Test
     void missingRowDuringARolloutOnlyRejects() throws IOException {
         try (var db = new DrivenDatabase(root, Scripts.of(FIRST, SECOND), functions -> {})) {
+            db.crash();
             assertThat(db.run(lent -> Jdbi.create(lent)
                             .open()
                             .select("SELECT * FROM notes")

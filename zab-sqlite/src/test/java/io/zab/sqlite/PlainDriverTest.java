@@ -210,6 +210,15 @@ class PlainDriverTest {
                         return execute(db, "DELETE FROM accounts");
                     }))
                     .contains("call commit()");
+            assertThat(driven.run(db -> {
+                        db.setAutoCommit(false);
+                        execute(db, "UPDATE accounts SET balance = 0");
+                        assertThatThrownBy(() -> execute(db, "INSERT OR ROLLBACK INTO accounts VALUES (1, 1)"))
+                                .isInstanceOf(SQLException.class);
+                        db.commit();
+                        return "paid";
+                    }))
+                    .contains("cannot commit");
             assertThat(driven.query(ROWS)).isEqualTo("1|100 2|100");
         }
     }

@@ -91,6 +91,14 @@ class ScriptMistakesTest {
     }
 
     @Test
+    void scriptThatMissesAnEarlierRenameIsNoCorrectedCopy() throws IOException {
+        try (var db = new DrivenDatabase(
+                root, Scripts.of(FIRST, "ALTER TABLE notes RENAME text TO body", UNIQUE), functions -> {})) {
+            assertThat(db.machine.schemaProblem(3)).contains("script 3", "no such column");
+        }
+    }
+
+    @Test
     void otherLineEndsAreNoEditButAnotherConstructorIsRefused() throws IOException {
         List<String> forms = List.of(FIRST, "\uFEFF" + FIRST.replace("\n", "\r\n"));
         for (String stored : forms) {

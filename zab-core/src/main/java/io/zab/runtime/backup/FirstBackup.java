@@ -1,8 +1,10 @@
 package io.zab.runtime.backup;
 
 import io.zab.Mount;
+import io.zab.OnDiskState;
 import io.zab.PeerId;
 import io.zab.Snapshot;
+import io.zab.TypedStateMachine;
 import io.zab.ZabException;
 import io.zab.Zxid;
 import io.zab.message.Configuration;
@@ -14,6 +16,7 @@ import io.zab.message.StorageId;
 import io.zab.protocol.control.MountVersion;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.mount.SnapshotSection;
+import io.zab.runtime.ondisk.SourceCheck;
 import io.zab.storage.BackupFile;
 import io.zab.storage.disk.NewFile;
 import java.io.IOException;
@@ -60,8 +63,14 @@ public final class FirstBackup {
         }
     }
 
-    /** Throws if the backup would become part of its own source. */
-    public static void requireOutside(@Nullable Path source, Path file) {
+    /** See {@link SourceCheck}. */
+    public static void checkSource(
+            TypedStateMachine<?, ?> machine, OnDiskState store, Snapshot files, Path source, Path file) {
+        requireOutside(source, file);
+        SourceCheck.run(machine, store, files, source, file.toAbsolutePath().resolveSibling(""));
+    }
+
+    private static void requireOutside(@Nullable Path source, Path file) {
         Path parent = file.toAbsolutePath().resolveSibling("");
         try {
             if (source != null
