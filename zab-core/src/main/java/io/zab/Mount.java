@@ -144,7 +144,8 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     /**
      * Proposes a command with the node's default deadline.
      *
-     * @return completes with the result of this node's state machine. Fails like {@link ZabNode#propose}, or with a
+     * @return completes with the result of this node's state machine. Fails with the {@link CommandRejectedException}
+     *     that {@code apply} threw, in the other ways of {@link ZabNode#propose}, or with a
      *     {@link NotAppliedException} if the command cannot be encoded, or if no quorum could decode it
      * @throws IllegalStateException if no node has been started with this mount
      */

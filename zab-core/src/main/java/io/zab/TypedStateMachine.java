@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A replicated state machine that receives commands as objects. Add it to a node with a {@link Mount}.
  *
  * <p>The rules of {@link StateMachine} apply: {@link #apply} must be deterministic, all methods run on one thread, and
- * an exception stops the node. Report a rejected command in the result instead of throwing.
+ * any exception from {@code apply} but {@link CommandRejectedException} stops the node.
  *
  * <p><b>It must start empty</b>, because each start applies earlier commands again. To keep a database across a restart,
  * implement {@link TypedOnDiskStateMachine}.
@@ -23,6 +23,7 @@ public interface TypedStateMachine<C, R extends @Nullable Object> extends Compar
      * @param transaction the zxid, proposer and leader time of the command
      * @return the result for the caller of {@link Mount#propose}. It stays on this node and needs no codec. It must not
      *     refer to state that later commands change
+     * @throws CommandRejectedException to fail the proposal. zab undoes nothing, so check before you change the state
      */
     R apply(C command, Transaction transaction);
 

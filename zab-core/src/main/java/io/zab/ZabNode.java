@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One node of a cluster, running in this process. Create it with {@link #builder()}. All methods are thread-safe.
  *
  * <p><b>Ordering.</b> Proposals made on one node are pipelined and applied in the order in which they were submitted.
+ * That holds per mount: a command that waits for an activation can be overtaken by another mount's.
  * The node resends them after a leader change for as long as its process lives, but never causes one to be applied
  * twice. Only a {@link NotAppliedException} guarantees that a proposal was not applied. After any other failure it may
  * have been applied, or may still be.
@@ -49,6 +50,7 @@ public interface ZabNode extends AutoCloseable {
      * set. The future completes once this node has applied the transaction, or fails with one of these exceptions:
      *
      * <ul>
+     *   <li>{@link CommandRejectedException}: the state machine threw it to reject the transaction. zab does not retry.
      *   <li>{@link NotAppliedException}: the transaction was not applied and never will be. The subclasses are
      *       {@link OverloadedException}, {@link PayloadTooLargeException}, {@link StorageLowException},
      *       {@link DeadlinePassedException} and {@link NodeClosedException}.
@@ -77,7 +79,8 @@ public interface ZabNode extends AutoCloseable {
      * this call.
      *
      * <p>Reading the application's state after the barrier is linearizable. Such a read must be thread-safe, because
-     * {@link StateMachine#apply} keeps running; {@link #read(Supplier)} avoids that need. The barrier may or may not
+     * {@link StateMachine#apply} keeps running, and it can see half of a {@link StateMachine#restore}.
+     * {@link #read(Supplier)} and {@link Mount#query(QueryView.Opener)} avoid both problems. The barrier may or may not
      * cover proposals that are still in flight. To read your own write, wait for its future first.
      *
      * <p>A barrier costs one message to the leader and one heartbeat round to a quorum, both shared by concurrent
