@@ -58,8 +58,8 @@ class MainTest {
     }
 
     @Test
-    void tutorialUsesOnlyExistingCommandsAndOptions() throws IOException {
-        List<String> commands = Files.readString(Path.of("../docs/tutorial.md"))
+    void serverTourUsesOnlyExistingCommandsAndOptions() throws IOException {
+        List<String> commands = Files.readString(Path.of("../docs/operate/tour.md"))
                 .lines()
                 .filter(line -> line.startsWith("zab "))
                 .map(line -> line.replaceFirst("zab ", "").replace("\"", ""))
