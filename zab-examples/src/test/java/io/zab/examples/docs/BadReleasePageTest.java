@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
 import io.zab.Codec;
+import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.Snapshot;
 import io.zab.Storage;
@@ -11,10 +12,12 @@ import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNodeBuilder;
+import io.zab.Zxid;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -22,7 +25,7 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Examples of docs/develop/change-a-state-machine.md. */
+/** Examples of docs/develop/change-a-state-machine.md and docs/operate/bad-release.md. */
 @org.junit.jupiter.api.Tag("integration")
 class BadReleasePageTest {
     sealed interface Command {
@@ -53,6 +56,9 @@ class BadReleasePageTest {
 
         @Override
         public Long apply(Command command, Transaction transaction) {
+            if (transaction.zxid().equals(Zxid.parse("7:1234"))) {
+                throw new CommandRejectedException("This command never ends");
+            }
             balance += credit.applyAsLong(command);
             return balance;
         }
@@ -98,13 +104,14 @@ class BadReleasePageTest {
     }
 
     @Test
-    void newCommandKeepsResultsThroughARolloutAndRestarts() {
+    void newCommandKeepsResultsThroughARolloutAndRestarts() throws Exception {
         try (var cluster = TestCluster.start(3, this::install)) {
             release = () -> account(2, BadReleasePageTest::credit);
             for (int id : cluster.ids()) {
                 assertThat(pay(cluster.get(1), 10_000)).isEqualTo(10_000L * id);
                 cluster.assertReplicasAgree();
                 cluster.restart(id);
+                cluster.node(id).awaitReady(Duration.ofMinutes(1));
             }
             cluster.await(() -> cluster.get(1).activeVersion() == 2);
             assertThat(pay(cluster.get(1), 10_000)).isEqualTo(39_900);

@@ -27,7 +27,7 @@ public class Visits implements TypedStateMachine<Long, Long> {
     }
 
     public static void main(String[] args) throws Exception {
-        var visits = Mount.of(1, "visits", 1, Codec.longs(), new Visits());
+        var visits = Mount.of(1, "visits", 1, Codec.longs(), new Visits()); // id, name, version
         var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
         builder.dataDir(Path.of("visits-" + args[0])).mount(visits);
         try (var transport = NettyTransport.plaintext();
