@@ -1,96 +1,78 @@
 package example.bank;
 
 import io.zab.Codec;
+import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.Transaction;
+import io.zab.sqlite.Scripts;
 import io.zab.sqlite.SqliteStateMachine;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.mapper.reflect.ConstructorMapper;
 
-/** Accounts and their transfers, in a replicated SQLite database. */
-final class Bank extends SqliteStateMachine<Command, Result> {
+/** Accounts and their transfers, in a replicated SQLite database. A payment's result is its transfer's number. */
+final class Bank extends SqliteStateMachine<Command, Long> {
     private static final String SCHEMA = """
             CREATE TABLE accounts (name TEXT PRIMARY KEY, balance INTEGER);
             CREATE TABLE transfers (number INTEGER PRIMARY KEY, payer TEXT, payee TEXT, amount INTEGER, memo TEXT);
             """;
 
-    record Account(String name, long balance) {}
+    public record Account(String name, long balance) {}
 
-    record Transfer(long number, String payer, String payee, long amount, String memo) {}
+    public record Transfer(long number, String payer, String payee, long amount, String memo) {}
 
     Bank() {
-        super(List.of(SCHEMA));
+        super(Scripts.of(SCHEMA));
     }
 
-    static Mount<Command, Result, Bank> newMount() {
+    static Mount<Command, Long, Bank> newMount() {
         return Mount.of(1, "bank", 1, Codec.records(Command.class), new Bank()); // id, name, version
     }
 
     @Override
-    protected Result apply(Command command, Connection db, Transaction transaction) throws SQLException {
+    protected Long apply(Command command, Connection db, Transaction transaction) {
+        Handle sql = Jdbi.open(db); // zab closes the statements when a command or query ends
         if (command instanceof Command.Open open) {
             require(open.balance() >= 0, "the balance is negative");
-            prepare(db, "INSERT INTO accounts (name, balance) VALUES (?, ?)", open.account(), open.balance())
-                    .execute();
-            return new Result.Opened();
+            sql.execute("INSERT INTO accounts (name, balance) VALUES (?, ?)", open.account(), open.balance());
+            return 0L;
         }
         Command.Pay pay = (Command.Pay) command;
         require(pay.amount() > 0 && !pay.payer().equals(pay.payee()), "a transfer needs an amount and two accounts");
-        add(db, pay.payer(), -pay.amount());
-        add(db, pay.payee(), pay.amount());
-        String sql = "INSERT INTO transfers (payer, payee, amount, memo) VALUES (?, ?, ?, ?) RETURNING number";
-        var insert = prepare(db, sql, pay.payer(), pay.payee(), pay.amount(), pay.memo());
-        return new Result.Paid(insert.executeQuery().getLong(1));
+        add(sql, pay.payer(), -pay.amount());
+        add(sql, pay.payee(), pay.amount());
+        String insert = "INSERT INTO transfers (payer, payee, amount, memo) VALUES (?, ?, ?, ?) RETURNING number";
+        var number = sql.select(insert, pay.payer(), pay.payee(), pay.amount(), pay.memo());
+        return number.mapTo(long.class).one();
     }
 
-    private static void add(Connection db, String name, long amount) throws SQLException {
-        String sql = "UPDATE accounts SET balance = balance + ?1 WHERE name = ?2 AND balance + ?1 BETWEEN 0 AND ?3";
-        int changed = prepare(db, sql, amount, name, Long.MAX_VALUE).executeUpdate();
+    private static void add(Handle sql, String name, long amount) {
+        String update = "UPDATE accounts SET balance = balance + ? WHERE name = ? AND balance + ? BETWEEN 0 AND ?";
+        int changed = sql.execute(update, amount, name, amount, Long.MAX_VALUE);
         require(changed == 1, name + " has no account, or its balance does not allow a change of " + amount);
     }
 
-    private static void require(boolean condition, String reason) throws SQLException {
+    private static void require(boolean condition, String reason) {
         if (!condition) {
-            throw new SQLException(reason); // undoes the whole command
+            throw new CommandRejectedException(reason); // undoes the whole command
         }
     }
 
-    @Override
-    protected Result rejected(Command command, SQLException cause) {
-        return new Result.Rejected(cause.getMessage());
+    static Optional<Account> account(Connection db, String name) {
+        var rows = Jdbi.open(db).select("SELECT name, balance FROM accounts WHERE name = ?", name);
+        return rows.map(ConstructorMapper.of(Account.class)).findOne();
     }
 
-    static Optional<Account> account(Connection db, String name) throws SQLException {
-        ResultSet row =
-                prepare(db, "SELECT balance FROM accounts WHERE name = ?", name).executeQuery();
-        return row.next() ? Optional.of(new Account(name, row.getLong(1))) : Optional.empty();
+    static List<Transfer> transfersAfter(Connection db, long number) {
+        var rows = Jdbi.open(db).select("SELECT * FROM transfers WHERE number > ? ORDER BY number LIMIT 100", number);
+        return rows.map(ConstructorMapper.of(Transfer.class)).list();
     }
 
-    static List<Transfer> transfersAfter(Connection db, long number) throws SQLException {
-        String sql = "SELECT number, payer, payee, amount, memo FROM transfers WHERE number > ? ORDER BY 1 LIMIT 100";
-        List<Transfer> found = new ArrayList<>();
-        for (ResultSet row = prepare(db, sql, number).executeQuery(); row.next(); ) {
-            found.add(
-                    new Transfer(row.getLong(1), row.getString(2), row.getString(3), row.getLong(4), row.getString(5)));
-        }
-        return found;
-    }
-
-    static long transferCount(Connection db) throws SQLException {
-        return prepare(db, "SELECT max(number) FROM transfers").executeQuery().getLong(1);
-    }
-
-    /** zab closes the statement when the command or query ends. */
-    private static PreparedStatement prepare(Connection db, String sql, Object... values) throws SQLException {
-        PreparedStatement statement = db.prepareStatement(sql);
-        for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, values[i]);
-        }
-        return statement;
+    static long transferCount(Connection db) {
+        var rows = Jdbi.open(db).select("SELECT coalesce(max(number), 0) FROM transfers");
+        return rows.mapTo(long.class).one();
     }
 }

@@ -1,5 +1,6 @@
 package example.bank;
 
+import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.embedded.Zab;
 import io.zab.recipes.job.Schedule;
@@ -31,15 +32,16 @@ public final class BankNode {
         }
     }
 
-    private static Object execute(Mount<Command, Result, Bank> bank, String line) throws InterruptedException {
+    private static Object execute(Mount<Command, Long, Bank> bank, String line) throws InterruptedException {
         String[] words = line.strip().split("\\s+", 5);
         try {
             if (words[0].equals("open") && words.length == 3) {
-                return bank.propose(new Command.Open(words[1], Long.parseLong(words[2])))
+                bank.propose(new Command.Open(words[1], Long.parseLong(words[2])))
                         .get();
+                return "opened";
             } else if (words[0].equals("pay") && words.length == 5) {
-                return bank.propose(new Command.Pay(words[1], words[2], Long.parseLong(words[3]), words[4]))
-                        .get();
+                var pay = new Command.Pay(words[1], words[2], Long.parseLong(words[3]), words[4]);
+                return "transfer " + bank.propose(pay).get();
             } else if (words[0].equals("balance") && words.length == 2) {
                 return Sqlite.query(bank, db -> Bank.account(db, words[1]))
                         .get()
@@ -53,7 +55,8 @@ public final class BankNode {
         } catch (NumberFormatException e) {
             return "Not a number. Use " + COMMANDS;
         } catch (ExecutionException e) {
-            return "failed: " + e.getCause().getMessage();
+            String outcome = e.getCause() instanceof CommandRejectedException ? "rejected: " : "failed: ";
+            return outcome + e.getCause().getMessage();
         }
     }
 }

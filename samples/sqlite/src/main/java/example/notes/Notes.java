@@ -1,42 +1,47 @@
 package example.notes;
 
 import io.zab.Codec;
+import io.zab.CommandRejectedException;
 import io.zab.Mount;
+import io.zab.Tag;
 import io.zab.Transaction;
+import io.zab.sqlite.Scripts;
 import io.zab.sqlite.SqliteStateMachine;
 import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.List;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 
-final class Notes extends SqliteStateMachine<Notes.Add, Long> {
-    record Add(String text) {}
+final class Notes extends SqliteStateMachine<Notes.Command, Long> {
+    sealed interface Command {}
 
-    static final String SCHEMA = """
-            CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT UNIQUE, at DEFAULT CURRENT_TIMESTAMP);
-            """;
+    @Tag(1)
+    record Add(String text) implements Command {}
 
-    private Notes(List<String> scripts) {
-        super(scripts); // one script for each version of the mount
+    @Tag(2)
+    record Delete(long id) implements Command {}
+
+    static final String SCHEMA = "CREATE TABLE notes (id INTEGER PRIMARY KEY AUTOINCREMENT, text TEXT UNIQUE)";
+
+    Notes() {
+        super(Scripts.of(SCHEMA));
     }
 
-    static Mount<Add, Long, Notes> newMount(String... scripts) {
-        return Mount.of(1, "notes", scripts.length, Codec.records(Add.class), new Notes(List.of(scripts)));
+    static Mount<Command, Long, Notes> newMount() {
+        return Mount.of(1, "notes", 1, Codec.records(Command.class), new Notes()); // id, name, version
     }
 
     @Override
-    protected Long apply(Add add, Connection db, Transaction transaction) throws SQLException {
-        try (var insert = db.prepareStatement("INSERT INTO notes (text) VALUES (?) RETURNING id")) {
-            insert.setString(1, add.text());
-            return insert.executeQuery().getLong(1);
+    protected Long apply(Command command, Connection db, Transaction transaction) {
+        try (Handle sql = Jdbi.open(db)) {
+            if (command instanceof Add add) {
+                String insert = "INSERT INTO notes (text) VALUES (?) RETURNING id";
+                return sql.select(insert, add.text()).mapTo(long.class).one();
+            }
+            long id = ((Delete) command).id();
+            if (sql.execute("DELETE FROM notes WHERE id = ?", id) == 0) {
+                throw new CommandRejectedException("There is no note " + id);
+            }
+            return id;
         }
-    }
-
-    @Override
-    protected Long rejected(Add add, SQLException cause) {
-        return -1L; // the command has changed nothing
-    }
-
-    static long count(Connection db) throws SQLException {
-        return db.createStatement().executeQuery("SELECT count(*) FROM notes").getLong(1);
     }
 }

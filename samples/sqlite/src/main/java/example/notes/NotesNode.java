@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Scanner;
 import java.util.concurrent.ExecutionException;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
 
 /** Runs one node until its input ends. It is configured by ZAB_ID, ZAB_PEERS, ZAB_DATA_DIR and the other variables. */
 public final class NotesNode {
@@ -27,26 +29,27 @@ public final class NotesNode {
     }
 
     private static void moveIn(Path oldFile, Path backup, Path dataDir) {
-        Zxid zxid = Backups.create(Notes.newMount(Notes.SCHEMA), Sqlite.file(oldFile), backup);
+        Zxid zxid = Backups.create(Notes.newMount(), Sqlite.file(oldFile), backup);
         Backups.restore(backup, dataDir, "notes", 1, zxid, 0); // node 1 of the cluster "notes"
     }
 
     private static void serve() throws Exception {
-        var notes = Notes.newMount(Notes.SCHEMA);
+        var notes = Notes.newMount();
         try (Zab zab = Zab.fromEnvironment(builder -> builder.mount(notes))) {
             zab.node().awaitReady(Duration.ofMinutes(30));
+            Jdbi reads = Jdbi.create(Sqlite.dataSource(notes));
             System.out.println("ready");
             for (Scanner lines = new Scanner(System.in); lines.hasNextLine(); ) {
                 try {
-                    System.out.println(answer(lines.nextLine(), notes, zab));
-                } catch (ExecutionException e) {
-                    System.out.println("failed: " + e.getCause().getMessage());
+                    System.out.println(answer(lines.nextLine(), notes, reads, zab));
+                } catch (ExecutionException | JdbiException e) {
+                    System.out.println("failed: " + e.getMessage());
                 }
             }
         }
     }
 
-    private static String answer(String text, Mount<Notes.Add, Long, Notes> notes, Zab zab)
+    private static String answer(String text, Mount<Notes.Command, Long, Notes> notes, Jdbi reads, Zab zab)
             throws ExecutionException, InterruptedException {
         if (text.equals("add-voters")) {
             VoterChange change = VoterChange.create().add(2, 3);
@@ -54,7 +57,8 @@ public final class NotesNode {
             return "nodes 2 and 3 vote";
         }
         long id = notes.propose(new Notes.Add(text)).get();
-        long count = Sqlite.query(notes, Notes::count).get();
+        long count = reads.withHandle(sql ->
+                sql.select("SELECT count(*) FROM notes").mapTo(long.class).one());
         return "note " + id + " of " + count;
     }
 }

@@ -2,9 +2,11 @@ package example.bank;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.zab.Backups;
 import io.zab.Codec;
+import io.zab.CommandRejectedException;
 import io.zab.Mount;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
@@ -16,6 +18,7 @@ import io.zab.testkit.cluster.ZabCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +28,7 @@ class BankTest {
     @TempDir
     Path folder;
 
-    static Mount<Command, Result, Bank> addBank(ZabNodeBuilder builder) {
+    static Mount<Command, Long, Bank> addBank(ZabNodeBuilder builder) {
         var bank = Bank.newMount();
         builder.mount(bank);
         return bank;
@@ -33,7 +36,7 @@ class BankTest {
 
     @Test
     @ZabCluster(factory = "addBank")
-    void transferSurvivesARestartARestoreAndACrash(TestCluster<Mount<Command, Result, Bank>> cluster) throws Exception {
+    void transferSurvivesARestartARestoreAndACrash(TestCluster<Mount<Command, Long, Bank>> cluster) throws Exception {
         cluster.get(1).propose(new Command.Open("alice", 100)).get();
         cluster.get(1).propose(new Command.Open("bob", 0)).get();
         cluster.get(2).propose(new Command.Pay("alice", "bob", 30, "rent")).get();
@@ -56,15 +59,14 @@ class BankTest {
                 .run(1); // each seed opens many real databases
     }
 
-    private static void payRent(Mount<Command, Result, Bank> bank) throws Exception {
+    private static void payRent(Mount<Command, Long, Bank> bank) throws Exception {
         bank.propose(new Command.Open("alice", 100)).get();
         bank.propose(new Command.Open("bob", 0)).get();
         assertEquals(
-                new Result.Paid(1),
-                bank.propose(new Command.Pay("alice", "bob", 30, "rent")).get());
+                1, bank.propose(new Command.Pay("alice", "bob", 30, "rent")).get());
     }
 
-    private static long balance(Mount<Command, Result, Bank> bank, String name) throws Exception {
+    private static long balance(Mount<Command, Long, Bank> bank, String name) throws Exception {
         return Sqlite.query(bank, db -> Bank.account(db, name))
                 .get()
                 .orElseThrow()
@@ -85,11 +87,14 @@ class BankTest {
                     new Command.Pay("alice", "rich", 1, "overflow"),
                     new Command.Pay("alice", "alice", 1, "one account"),
                     new Command.Pay("alice", "carol", 1, "no account"))) {
-                assertInstanceOf(Result.Rejected.class, bank.propose(wrong).get());
+                var failure = assertThrows(ExecutionException.class, bank.propose(wrong)::get);
+                assertInstanceOf(CommandRejectedException.class, failure.getCause());
             }
 
             assertEquals(70, balance(bank, "alice"));
-            assertEquals(1, Sqlite.query(bank, Bank::transferCount).get());
+            assertEquals(
+                    List.of(new Bank.Transfer(1, "alice", "bob", 30, "rent")),
+                    Sqlite.query(bank, db -> Bank.transfersAfter(db, 0)).get());
         }
     }
 

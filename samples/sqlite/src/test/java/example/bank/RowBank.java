@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** The bank as written for zab 0.7.0, without zab-sqlite. It is kept only for {@link RowBankTest}; do not copy it. */
-final class RowBank implements TypedOnDiskStateMachine<Command, Result> {
+final class RowBank implements TypedOnDiskStateMachine<Command, Long> {
     private Path file;
     private Sql db;
     private long checksum; // the sum of all rows' hashes
 
-    static Mount<Command, Result, RowBank> newMount() {
+    static Mount<Command, Long, RowBank> newMount() {
         return Mount.of(1, "bank", 1, Codec.records(Command.class), new RowBank()); // id, name, version
     }
 
@@ -58,27 +58,27 @@ final class RowBank implements TypedOnDiskStateMachine<Command, Result> {
     }
 
     @Override
-    public Result apply(Command command, Transaction transaction) {
+    public Long apply(Command command, Transaction transaction) {
         if (command instanceof Command.Open open) {
             if (open.balance() < 0 || account(open.account()).isPresent()) {
-                return new Result.Rejected("the account exists, or the balance is negative");
+                return -1L;
             }
             insert(new Account(open.account(), open.balance()));
-            return new Result.Opened();
+            return 0L;
         }
         Command.Pay pay = (Command.Pay) command;
         Account payer = account(pay.payer()).orElse(null);
         Account payee = account(pay.payee()).orElse(null);
         if (payer == null || payee == null || payer.equals(payee)) {
-            return new Result.Rejected("a transfer needs two different accounts that exist");
+            return -1L;
         } else if (pay.amount() <= 0 || pay.amount() > Math.min(payer.balance(), Long.MAX_VALUE - payee.balance())) {
-            return new Result.Rejected("the balances do not allow an amount of " + pay.amount());
+            return -1L;
         }
         add(payer, -pay.amount());
         add(payee, pay.amount());
         long number = transferCount() + 1;
         insert(new Transfer(number, pay.payer(), pay.payee(), pay.amount(), pay.memo()));
-        return new Result.Paid(number);
+        return number;
     }
 
     private void add(Account before, long amount) {

@@ -27,7 +27,7 @@ class RowBankTest {
                 old.propose(new Command.Open("alice", 100)).get();
                 old.propose(new Command.Open("bob", 0)).get();
                 assertEquals(
-                        new Result.Paid(start),
+                        start,
                         old.propose(new Command.Pay("alice", "bob", 30, "rent")).get());
                 zab.node().admin().takeSnapshot(Duration.ofMinutes(1)).get();
                 old.read(RowBank::transferCount).get(); // this node's file now has every write
@@ -44,7 +44,7 @@ class RowBankTest {
         try (var cluster = TestCluster.start(3, BankTest::addBank)) {
             cluster.restore(backup);
             assertEquals(
-                    new Result.Paid(3),
+                    3,
                     cluster.get(2)
                             .propose(new Command.Pay("bob", "alice", 60, "refund"))
                             .get());

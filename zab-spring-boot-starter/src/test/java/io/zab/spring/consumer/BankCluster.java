@@ -32,7 +32,7 @@ final class BankCluster implements AutoCloseable {
     private static final int MEMO_BYTES = 128 << 10;
     private static final int ACCOUNTS = 10;
     private static final long OPENING_BALANCE = 1_000_000_000;
-    private static final Pattern PAID = Pattern.compile("Paid\\[number=(\\d+)]");
+    private static final Pattern PAID = Pattern.compile("transfer (\\d+)");
     private static final Pattern TRANSFER =
             Pattern.compile("Transfer\\[number=(\\d+), payer=(\\w+), payee=(\\w+), amount=(\\d+), memo=(\\w+)]");
 

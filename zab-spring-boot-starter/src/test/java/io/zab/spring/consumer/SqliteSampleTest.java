@@ -60,9 +60,9 @@ class SqliteSampleTest {
 
         try (ChildProcess cluster = ChildProcess.java(directory, "-jar", jar.toString(), Contexts.peers(3))) {
             cluster.type("1 open alice 100\n1 open bob 0\n1 pay alice bob 30 rent");
-            cluster.awaitOutput("node 1: Paid[number=1]");
+            cluster.awaitOutput("node 1: transfer 1");
             cluster.type("1 kill\n2 pay alice bob 5 tea");
-            cluster.awaitOutput("node 2: Paid[number=2]");
+            cluster.awaitOutput("node 2: transfer 2");
             cluster.type("1 start\n1 balance bob");
             cluster.awaitOutput("node 1: Account[name=bob, balance=35]");
             assertThat(cluster.output()).doesNotContain("ERROR");
@@ -101,7 +101,7 @@ class SqliteSampleTest {
         try (Connection old = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("old.db"))) {
             old.createStatement()
                     .executeUpdate(
-                            "CREATE TABLE notes (id INTEGER PRIMARY KEY, text, at); INSERT INTO notes (id) VALUES (40)");
+                            "CREATE TABLE notes (id INTEGER PRIMARY KEY AUTOINCREMENT, text); INSERT INTO notes (id) VALUES (40)");
         }
         try (ChildProcess move = ChildProcess.java(
                 directory, "-cp", jar.toString(), NOTES, "move-in", "old.db", "first.backup", "data/1")) {
