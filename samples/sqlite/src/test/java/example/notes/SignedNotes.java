@@ -12,7 +12,6 @@ import io.zab.sqlite.SqliteStateMachine;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
@@ -38,7 +37,7 @@ final class SignedNotes extends SqliteStateMachine<SignedNotes.Command, Long> {
     protected void defineFunctions(SqlFunctions functions) throws SQLException {
         functions.function("regexp", 2, args -> {
             if (args.get(0) instanceof String pattern && args.get(1) instanceof String text) {
-                return Pattern.compile(pattern).matcher(text).find();
+                return com.google.re2j.Pattern.compile(pattern).matcher(text).find();
             }
             return null;
         });

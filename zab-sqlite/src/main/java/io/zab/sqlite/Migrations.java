@@ -122,7 +122,7 @@ final class Migrations {
             });
             if (failure != null) {
                 LOG.error(
-                        "Script {} has changed nothing on any node: {}. Leave it as it is, and release a corrected copy as a new version",
+                        "Script {} has changed nothing on any node: {}. Leave it as it is, and release a corrected copy as a new version, which must also fit databases where this one succeeded",
                         version,
                         failure);
                 // The next script might drop the data that this one should have copied. A new database has none to
