@@ -2,6 +2,7 @@ package io.zab.benchmarks.peers;
 
 import io.zab.benchmarks.cluster.Cluster;
 import io.zab.benchmarks.cluster.Loopback;
+import io.zab.benchmarks.support.Daemons;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package io.zab.benchmarks.peers;
 
+import io.zab.benchmarks.support.Daemons;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -4,6 +4,7 @@ import io.zab.benchmarks.Report;
 import io.zab.benchmarks.clients.Servers;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.support.Daemons;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.Runner;

@@ -2,6 +2,7 @@ package io.zab.benchmarks.peers;
 
 import io.zab.benchmarks.Report;
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.support.Daemons;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;

@@ -3,6 +3,7 @@ package io.zab.benchmarks.peers;
 import io.zab.benchmarks.cluster.Cluster;
 import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.Daemons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

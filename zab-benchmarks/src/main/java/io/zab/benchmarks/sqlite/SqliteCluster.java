@@ -16,14 +16,14 @@ final class SqliteCluster implements AutoCloseable {
     private static final List<Integer> IDS = List.of(1, 2, 3);
 
     private final Path root;
-    private final boolean copiesRows;
+    private final SqliteNode.Machine machine;
     private final String peers = ZabMember.freePeers();
     private final Map<Integer, ChildJvm> nodes = new HashMap<>();
     private int leader = 1;
 
-    SqliteCluster(Path root, boolean copiesRows) throws IOException {
+    SqliteCluster(Path root, SqliteNode.Machine machine) throws IOException {
         this.root = root;
-        this.copiesRows = copiesRows;
+        this.machine = machine;
     }
 
     void start() throws Exception {
@@ -43,12 +43,14 @@ final class SqliteCluster implements AutoCloseable {
                 new ChildJvm(
                         List.of("-Xmx256m", "-Djava.io.tmpdir=" + root),
                         SqliteNode.class,
-                        List.of(String.valueOf(id), directory, peers, String.valueOf(copiesRows))));
+                        List.of(String.valueOf(id), directory, peers, String.valueOf(machine))));
     }
 
-    /** Returns the writes per second. */
-    double write(int threads, Duration duration) throws Exception {
-        double rate = ask(leader, "write " + threads + " " + duration);
+    /** Returns the calls per second at the leader. The table is reset first, because dqlite also begins each turn anew. */
+    double measure(String load, int threads, Duration duration) throws Exception {
+        ask(leader, "reset");
+        check();
+        double rate = ask(leader, load + " " + threads + " " + duration);
         check();
         return rate;
     }

@@ -1,6 +1,8 @@
 package io.zab.benchmarks.sqlite;
 
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.sqlite.SqliteNode.Machine;
+import io.zab.benchmarks.support.Daemons;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
@@ -8,16 +10,14 @@ import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteConnection;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,11 +28,11 @@ import picocli.CommandLine.Spec;
 /** The {@code sqlite} command. */
 @Command(
         name = "sqlite",
-        description = "Measures three replicas of zab-sqlite beside one SQLite file, and a full copy.",
+        description = "Measures three replicas of zab-sqlite beside dqlite and the plain driver, and a full copy.",
         showDefaultValues = true,
         sortOptions = false)
 public final class SqliteCommand implements Callable<Integer> {
-    private static final int WRITERS = 64;
+    private static final int CALLERS = 64;
     private static final int TURNS = 3;
     private static final int TURN_MILLIS_MAX = 10_000;
 
@@ -40,14 +40,17 @@ public final class SqliteCommand implements Callable<Integer> {
     @Nullable
     CommandSpec spec;
 
+    @Option(names = "--no-copies", description = "Skip the full copies.")
+    private boolean noCopies;
+
     @Option(names = "--mib", description = "The state of the full copy in MiB.")
     private int mib = 512;
 
-    @Option(names = "--turn-millis", description = "The duration of each turn of writes.")
+    @Option(names = "--turn-millis", description = "The duration of each turn of writes or lookups.")
     private int turnMillis = 5_000;
 
     @Option(names = "--warmup", description = WarmUp.HELP)
-    private double warmup = WarmUp.DEFAULT_SECONDS;
+    private double warmup = 60;
 
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
@@ -71,19 +74,29 @@ public final class SqliteCommand implements Callable<Integer> {
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
         WarmUp warmUp = new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner);
-        MarkdownTable table = data.inSubdirectory(root -> measureWrites(root, warmUp, runner));
-        data.inSubdirectory(root -> measureCopies(root, table, runner));
+        MarkdownTable table = new MarkdownTable(1, "Measurement | zab-sqlite (range) | Other (range) | Ratio");
+        String notes = data.inSubdirectory(root -> {
+            try (SqliteCluster cluster = new SqliteCluster(root, Machine.KEY_VALUES)) {
+                cluster.start();
+                String dqlite = measureWrites(cluster, data, table, warmUp, runner);
+                measureLookups(cluster, root.resolve("plain.db"), table, warmUp, runner);
+                return dqlite;
+            }
+        });
+        if (!noCopies) {
+            data.inSubdirectory(root -> measureCopies(root, table, runner));
+        }
         commandLine
                 .getOut()
                 .printf(
                         "%s; --mib %d --turn-millis %d%n%s",
-                        data.describeMachine(), mib, turnMillis, table + warmUp.notes());
+                        data.describeMachine(), mib, turnMillis, table + notes + warmUp.notes());
         return 0;
     }
 
     private MarkdownTable measureCopies(Path root, MarkdownTable table, Runner runner) throws Exception {
-        try (SqliteCluster files = new SqliteCluster(root, false);
-                SqliteCluster rows = new SqliteCluster(root, true)) {
+        try (SqliteCluster files = new SqliteCluster(root, Machine.FILE_COPIES);
+                SqliteCluster rows = new SqliteCluster(root, Machine.ROW_COPIES)) {
             for (SqliteCluster cluster : List.of(files, rows)) {
                 cluster.start();
                 cluster.fill(mib);
@@ -96,40 +109,72 @@ public final class SqliteCommand implements Callable<Integer> {
         }
     }
 
-    private MarkdownTable measureWrites(Path root, WarmUp warmUp, Runner runner) throws Exception {
-        MarkdownTable table = new MarkdownTable(1, "Measurement | zab-sqlite (range) | Other (range) | Ratio");
-        try (SqliteCluster cluster = new SqliteCluster(root, false);
-                Connection plain = Transfers.openPlain(root.resolve("plain.db"))) {
-            plain.unwrap(SQLiteConnection.class).getConnectionConfig().setGetGeneratedKeys(false);
-            plain.createStatement().execute(Transfers.SCHEMA);
-            PreparedStatement insert = plain.prepareStatement(Transfers.INSERT);
-            cluster.start();
-            Series batched = new Series(
-                    "Batched file",
-                    turn -> WRITERS * Writers.measure(1, turn.measured(), () -> commit(insert, WRITERS)));
-            for (int writers : List.of(1, WRITERS)) {
-                String load = writers + (writers == 1 ? " writer" : " writers");
-                Series own = new Series("zab-sqlite, " + load, turn -> cluster.write(writers, turn.measured()));
-                Series file = new Series(
-                        "One file, " + load,
-                        turn -> Writers.measure(writers, turn.measured(), () -> commit(insert, 1)));
-                List<Series> all = writers == 1 ? List.of(own, file) : List.of(own, file, batched);
-                for (Series each : all) {
-                    warmUp.run(each.name, each.turn);
-                }
-                takeTurns(all, runner);
-                compare(table, load + ", writes/s; beside one file", own, file);
-                if (writers > 1) {
-                    compare(table, "The same; beside one file with batched commits", own, batched);
-                }
-            }
+    /** Returns the notes on dqlite. */
+    private String measureWrites(
+            SqliteCluster cluster, DataDirectory data, MarkdownTable table, WarmUp warmUp, Runner runner)
+            throws Exception {
+        Series one = new Series("1 writer, writes/s", turn -> cluster.measure("write", 1, turn.measured()));
+        Series many =
+                new Series(CALLERS + " writers, writes/s", turn -> cluster.measure("write", CALLERS, turn.measured()));
+        warmUp.run(many.name, many.turn);
+        warmUp.run(one.name, one.turn);
+        List<Series> all = new ArrayList<>(List.of(one, many));
+        if (!Daemons.isInstalled(Dqlite.PROGRAM)) {
+            takeTurns(all, runner);
+            all.forEach(own -> table.add(own.name, own.spread(), "skipped", ""));
+            return "\n- dqlite was skipped, because " + Dqlite.PROGRAM + " is not on the PATH. Install go-dqlite\n";
         }
-        return table;
+        List<Dqlite> tools = new ArrayList<>();
+        List<Series> others = new ArrayList<>();
+        for (int writers : List.of(1, 4, CALLERS)) {
+            Dqlite tool = new Dqlite(writers);
+            tools.add(tool);
+            others.add(new Series(
+                    "dqlite, --workers " + writers,
+                    turn -> data.inSubdirectory(root -> tool.write(root, turn.measured()))));
+        }
+        all.addAll(others);
+        takeTurns(all, runner);
+        compare(table, one.name + "; beside dqlite", one, others.get(0));
+        Series best = Collections.max(others, Comparator.comparingDouble(Series::median));
+        compare(table, many.name + "; beside dqlite's best", many, best);
+        StringBuilder notes = new StringBuilder("\n- dqlite's version: " + Dqlite.version() + "\n");
+        for (int i = 0; i < others.size(); i++) {
+            Series other = others.get(i);
+            notes.append("- " + other.name + ": " + other.spread() + " writes/s; "
+                    + tools.get(i).failedPercent() + "% failed\n");
+        }
+        return notes.toString();
+    }
+
+    private void measureLookups(SqliteCluster cluster, Path file, MarkdownTable table, WarmUp warmUp, Runner runner)
+            throws Exception {
+        KeyValues.createPlain(file);
+        for (int callers : List.of(CALLERS, 1)) {
+            String load = callers == 1 ? "local" : "linearizable";
+            String label = callers + (callers == 1 ? " caller" : " callers");
+            Series own = new Series(
+                    label + ", " + load + " lookups/s", turn -> cluster.measure(load, callers, turn.measured()));
+            Series plain =
+                    new Series("Plain driver, " + label, turn -> KeyValues.lookUpPlain(file, callers, turn.measured()));
+            warmUp.run(own.name, own.turn);
+            warmUp.run(plain.name, plain.turn);
+            takeTurns(List.of(own, plain), runner);
+            compare(table, own.name + "; beside the plain driver", own, plain);
+        }
     }
 
     private record Series(String name, WarmUp.Turn turn, List<Double> values) {
         Series(String name, WarmUp.Turn turn) {
             this(name, turn, new ArrayList<>());
+        }
+
+        double median() {
+            return Figures.median(values, value -> value);
+        }
+
+        String spread() {
+            return Figures.spread(values, value -> value);
         }
     }
 
@@ -141,21 +186,7 @@ public final class SqliteCommand implements Callable<Integer> {
         }
     }
 
-    private synchronized int commit(PreparedStatement insert, int rows) throws SQLException {
-        for (int i = 0; i < rows; i++) {
-            insert.setString(1, Transfers.MEMO);
-            insert.executeUpdate();
-        }
-        insert.getConnection().commit();
-        return rows;
-    }
-
     private static void compare(MarkdownTable table, String label, Series own, Series other) {
-        double ratio = Figures.median(own.values, value -> value) / Figures.median(other.values, value -> value);
-        table.add(
-                label,
-                Figures.spread(own.values, value -> value),
-                Figures.spread(other.values, value -> value),
-                Figures.number(ratio));
+        table.add(label, own.spread(), other.spread(), Figures.number(own.median() / other.median()));
     }
 }

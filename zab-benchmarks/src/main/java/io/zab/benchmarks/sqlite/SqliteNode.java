@@ -20,16 +20,31 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SqliteNode {
     static final Duration LIMIT = Duration.ofMinutes(10);
 
-    private final Mount<Transfers.Insert, Boolean, ?> mount;
+    enum Machine {
+        KEY_VALUES,
+        FILE_COPIES,
+        ROW_COPIES
+    }
+
+    private final Mount<KeyValues.Change, Integer, KeyValues> values =
+            Mount.of(1, "values", 1, Codec.records(KeyValues.Change.class), new KeyValues());
+    private final Mount<Transfers.Insert, Boolean, ?> transfers;
+
+    /** The one of those two that the node runs. */
+    private final Mount<?, ?, ?> mount;
+
     private final ZabNode node;
     private final AtomicLong acknowledgedRows = new AtomicLong();
 
-    private SqliteNode(Properties settings, TypedOnDiskStateMachine<Transfers.Insert, Boolean> machine) {
-        mount = Mount.of(1, "transfers", 1, Codec.records(Transfers.Insert.class), machine);
+    private SqliteNode(Properties settings, Machine machine) {
+        TypedOnDiskStateMachine<Transfers.Insert, Boolean> copied =
+                machine == Machine.ROW_COPIES ? new RowCopies() : new Transfers();
+        transfers = Mount.of(1, "transfers", 1, Codec.records(Transfers.Insert.class), copied);
+        mount = machine == Machine.KEY_VALUES ? values : transfers;
         node = Zab.start(settings, builder -> builder.mount(mount)).node();
     }
 
-    /** Takes the node's id, its data directory, the peers, and whether it copies rows. */
+    /** Takes the node's id, its data directory, the peers, and its state machine. */
     public static void main(String[] arguments) {
         try {
             BlockingQueue<String> requests = new ArrayBlockingQueue<>(1);
@@ -45,8 +60,7 @@ public final class SqliteNode {
                     "zab.tls.enabled",
                     "false"));
             long began = System.nanoTime();
-            SqliteNode host =
-                    new SqliteNode(settings, Boolean.parseBoolean(arguments[3]) ? new RowCopies() : new Transfers());
+            SqliteNode host = new SqliteNode(settings, Machine.valueOf(arguments[3]));
             host.node.awaitReady(LIMIT);
             Waits.get(host.node.readBarrier(LIMIT));
             ChildJvm.reply(String.valueOf((System.nanoTime() - began) / 1e9));
@@ -61,7 +75,9 @@ public final class SqliteNode {
 
     private Number answer(String[] request) throws Exception {
         return switch (request[0]) {
-            case "write" -> Writers.measure(Integer.parseInt(request[1]), Duration.parse(request[2]), () -> insert(1));
+            case "write", "linearizable", "local" ->
+                measure(request[0], Integer.parseInt(request[1]), Duration.parse(request[2]));
+            case "reset" -> acknowledgedRows.getAndSet(Waits.get(values.propose(new KeyValues.Reset(), Waits.LIMIT)));
             case "insert" -> insert(Integer.parseInt(request[1]));
             case "acknowledged" -> acknowledgedRows.get();
             case "count" -> Waits.get(mount.read(SqliteNode::count, LIMIT));
@@ -72,12 +88,28 @@ public final class SqliteNode {
         };
     }
 
+    private double measure(String load, int callers, Duration duration) throws Exception {
+        return switch (load) {
+            case "linearizable" -> KeyValues.lookUp(Sqlite.dataSource(values), callers, duration);
+            case "local" -> KeyValues.lookUp(Sqlite.localDataSource(values), callers, duration);
+            default -> Callers.measure(callers, duration, caller -> put());
+        };
+    }
+
+    /** Counts the row in advance, because a failure ends the run. */
+    private void put() throws Exception {
+        Waits.get(values.propose(KeyValues.Put.row(acknowledgedRows.getAndIncrement()), Waits.LIMIT));
+    }
+
     private static Long count(Object state) {
+        if (state instanceof KeyValues table) {
+            return Sqlite.read(table, KeyValues::count);
+        }
         return state instanceof Transfers module ? Sqlite.read(module, Transfers::count) : ((RowCopies) state).count();
     }
 
     private long insert(int rows) throws Exception {
-        Waits.get(mount.propose(new Transfers.Insert(rows, Transfers.MEMO), Waits.LIMIT));
+        Waits.get(transfers.propose(new Transfers.Insert(rows, Transfers.MEMO), Waits.LIMIT));
         return acknowledgedRows.addAndGet(rows);
     }
 }

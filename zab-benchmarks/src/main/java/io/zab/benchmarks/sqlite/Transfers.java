@@ -1,24 +1,23 @@
 package io.zab.benchmarks.sqlite;
 
 import io.zab.Transaction;
+import io.zab.sqlite.Scripts;
 import io.zab.sqlite.SqliteStateMachine;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.sqlite.SQLiteConfig;
 
-/** The measured table on zab-sqlite. */
+/** The table of the full copies on zab-sqlite. */
 final class Transfers extends SqliteStateMachine<Transfers.Insert, Boolean> {
     static final int MEMO_BYTES = 256;
     static final String MEMO = "m".repeat(MEMO_BYTES);
     static final String SCHEMA =
             "CREATE TABLE transfers (number INTEGER PRIMARY KEY, payer TEXT, payee TEXT, amount INTEGER, memo TEXT)";
-    static final String INSERT = "INSERT INTO transfers (payer, payee, amount, memo) VALUES ('alice', 'bob', 30, ?)";
 
     /** The commands that this JVM has applied. */
     static final AtomicLong APPLIED = new AtomicLong();
@@ -28,8 +27,7 @@ final class Transfers extends SqliteStateMachine<Transfers.Insert, Boolean> {
             APPLIED.incrementAndGet();
             String many =
                     "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT %d) INSERT INTO transfers SELECT NULL, 'alice', 'bob', i, ? FROM n";
-            try (PreparedStatement insert =
-                    db.prepareStatement(rows == 1 ? INSERT : String.format(Locale.ROOT, many, rows))) {
+            try (PreparedStatement insert = db.prepareStatement(String.format(Locale.ROOT, many, rows))) {
                 insert.setString(1, memo);
                 return insert.executeUpdate() == rows;
             }
@@ -37,17 +35,12 @@ final class Transfers extends SqliteStateMachine<Transfers.Insert, Boolean> {
     }
 
     Transfers() {
-        super(List.of(SCHEMA));
+        super(Scripts.of(SCHEMA));
     }
 
     @Override
     protected Boolean apply(Insert insert, Connection db, Transaction transaction) throws SQLException {
         return insert.runOn(db);
-    }
-
-    @Override
-    protected Boolean rejected(Insert insert, SQLException cause) {
-        throw new IllegalStateException(cause);
     }
 
     static long count(Connection db) throws SQLException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.benchmarks.Main;
+import io.zab.benchmarks.support.Daemons;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

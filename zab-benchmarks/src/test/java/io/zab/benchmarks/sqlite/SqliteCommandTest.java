@@ -2,6 +2,7 @@ package io.zab.benchmarks.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.benchmarks.support.Daemons;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import picocli.CommandLine;
 class SqliteCommandTest {
     @Test
     @Tag("long")
-    void shortRunReportsWritesAndBothFullCopies() {
+    void shortRunReportsWritesLookupsAndBothFullCopies() {
         StringWriter out = new StringWriter();
         int status = new CommandLine(new SqliteCommand())
                 .setOut(new PrintWriter(out, true))
@@ -20,6 +21,8 @@ class SqliteCommandTest {
 
         System.out.println(out);
         assertThat(status).isZero();
-        assertThat(out.toString()).contains("| 1 writer", "| 64 writers", "batched commits |", "| Empty node");
+        assertThat(out.toString())
+                .contains("| 1 writer", "| 64 writers", "linearizable lookups", "local lookups", "| Empty node")
+                .contains(Daemons.isInstalled(Dqlite.PROGRAM) ? "beside dqlite's best |" : "dqlite was skipped");
     }
 }

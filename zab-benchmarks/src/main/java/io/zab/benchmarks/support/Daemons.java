@@ -1,4 +1,4 @@
-package io.zab.benchmarks.peers;
+package io.zab.benchmarks.support;
 
 import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.load.Waits;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Server processes from the system's packages. They end with this JVM, even if it is killed. */
-final class Daemons implements AutoCloseable {
+public final class Daemons implements AutoCloseable {
     /**
      * Becomes the program in its arguments, and kills it at the end of stdin. The program stays in this session, because
      * Linux may give each session its own share of the CPU, which would favour it over zab's servers.
@@ -29,12 +29,12 @@ final class Daemons implements AutoCloseable {
     private final Path directory;
     private final List<Daemon> started = new ArrayList<>();
 
-    Daemons(Path directory) {
+    public Daemons(Path directory) {
         this.directory = directory.toAbsolutePath();
     }
 
     /** Returns whether a program is on the PATH, or at its absolute path. */
-    static boolean isInstalled(String program) {
+    public static boolean isInstalled(String program) {
         return Stream.of(path().split(File.pathSeparator, -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder).resolve(program)));
     }
@@ -44,7 +44,7 @@ final class Daemons implements AutoCloseable {
     }
 
     /** Starts a program. It inherits only the PATH, so that no variable points it to a real cluster. */
-    void start(String name, Map<String, String> variables, String... command) throws IOException {
+    public Process start(String name, Map<String, String> variables, String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", SUPERVISOR, name);
         builder.command().addAll(List.of(command));
         builder.environment().clear();
@@ -52,11 +52,13 @@ final class Daemons implements AutoCloseable {
         builder.environment().putAll(variables);
         Path log = directory.resolve(name + ".log");
         builder.directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-        started.add(new Daemon(builder.start(), log));
+        Process process = builder.start();
+        started.add(new Daemon(process, log));
+        return process;
     }
 
     /** Waits until a loopback port accepts connections. Fails with the end of a process's output if it has ended. */
-    void awaitPort(int port) throws Exception {
+    public void awaitPort(int port) throws Exception {
         Waits.until("port " + port + " accepts connections", () -> {
             for (Daemon daemon : started) {
                 if (!daemon.process().isAlive()) {
