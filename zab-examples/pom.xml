@@ -43,6 +43,11 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-sqlite</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The server's test helpers, such as CommandRun and Browser. -->
     <dependency>
       <groupId>io.zab</groupId>
