@@ -94,6 +94,8 @@ abstract class GuardedConnection {
 
     void onExecuted(SqlText statement) throws SQLException {}
 
+    void onRefused(SqlText statement, SQLException reason) {}
+
     /** The driver has failed for this statement. {@code column} is what a result set was asked for. */
     void onFailedSql(SqlText statement, @Nullable Object column, Throwable failure) {}
 
@@ -361,7 +363,12 @@ abstract class GuardedConnection {
             SqlText text = SqlText.of(sql);
             statements = text.statements();
             for (SqlText statement : statements) {
-                admit(statement, false);
+                try {
+                    admit(statement, false);
+                } catch (SQLException e) {
+                    onRefused(statement, e);
+                    throw e;
+                }
             }
             if (statements.size() != 1 && !method.endsWith("Update")) {
                 throw SqlRules.refusal(

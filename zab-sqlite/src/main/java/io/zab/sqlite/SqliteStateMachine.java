@@ -126,6 +126,9 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     private void review(Writer.Command first, Transaction transaction) {
         Writer.Command run = Objects.requireNonNullElse(first.repeat, first);
         thrown = run.thrown;
+        if (run.refused != null) {
+            warnings.onBadSql(run.refused.getKey(), run.refused.getValue(), transaction);
+        }
         for (EarlyUse use : run.failedSql.values()) {
             // Under the rules of a list, a command may catch such an error and go on.
             if (run.plain

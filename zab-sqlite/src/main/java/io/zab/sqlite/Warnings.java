@@ -57,7 +57,7 @@ final class Warnings {
                 } catch (SQLException e) {
                     if (isNew(statements, write.hashCode())) {
                         LOG.warn(
-                                "The table {} can take no {}: {}. Correct its triggers or keys in a script, or define the function",
+                                "The table {} can take no {}: {}. Correct its triggers or keys in a new script. Defining a missing function under that name during a rollout would make the replicas differ",
                                 table,
                                 SqlText.of(write).verb(),
                                 e.getMessage());

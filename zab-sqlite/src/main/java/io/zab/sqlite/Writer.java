@@ -377,6 +377,9 @@ final class Writer implements AutoCloseable {
         /** Whether the command has written since then, as code does that falls back to other SQL. */
         boolean recovered;
 
+        /** The last statement that was refused, perhaps for a mistyped verb. */
+        Map.@Nullable Entry<SqlText, SQLException> refused;
+
         /** The statements whose columns a script may change. */
         final Set<SqlText> wildcardQueries = new HashSet<>();
 
@@ -427,6 +430,11 @@ final class Writer implements AutoCloseable {
                 onFailure(e);
                 throw e;
             }
+        }
+
+        @Override
+        void onRefused(SqlText statement, SQLException reason) {
+            refused = Map.entry(statement, reason);
         }
 
         @Override

@@ -134,13 +134,15 @@ class ScriptMistakesTest {
             for (int i = 0; i < 2; i++) {
                 db.run("SELECT " + i + " FROM book");
                 db.run(any -> Integer.parseInt("six"));
+                db.run("UPDTE books SET shelf = 1");
             }
             assertThat(log.list)
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .satisfiesExactly(
                             line -> assertThat(line).contains("\"books\" can take no INSERT", "gone"),
                             line -> assertThat(line).contains("no such table", "SELECT 0 FROM book"),
-                            line -> assertThat(line).contains("apply threw in transaction 1:2"));
+                            line -> assertThat(line).contains("apply threw in transaction 1:2"),
+                            line -> assertThat(line).contains("UPDTE books"));
         } finally {
             logger.detachAppender(log);
             logger.setLevel(usual);

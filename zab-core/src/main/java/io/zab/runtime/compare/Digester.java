@@ -152,7 +152,10 @@ final class Digester {
                             "the rows of "
                                     + context.machines()
                                             .describe(machine.mount().id())
-                                    + " are not compared, because its snapshot holds files. Override replicaContents()",
+                                    + " are not compared, because its snapshot holds files. Override "
+                                    + (machine.state() instanceof OnDiskState
+                                            ? "replicaContents()"
+                                            : "replicaDigest()"),
                             null);
         }
         return FILES;
