@@ -128,9 +128,15 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Runs a statement with a constant text, which stays prepared. */
+    /** Runs a statement with a constant text and no rows, which stays prepared. */
     void update(String sql, @Nullable Object... values) throws SQLException {
-        connection.getDatabase().executeUpdate(kept(sql), values.length == 0 ? null : values);
+        CoreStatement statement = kept(sql);
+        try {
+            connection.getDatabase().execute(statement, values.length == 0 ? null : values);
+        } catch (SQLException e) {
+            statement.pointer.close();
+            throw e;
+        }
     }
 
     private CoreStatement kept(String sql) throws SQLException {

@@ -125,29 +125,8 @@ public abstract class SqliteStateMachine<C, R extends @Nullable Object>
     /** Stops the node if a command has used a script too early, and warns of other mistakes. */
     private void review(Writer.Command first, Transaction transaction) {
         Writer.Command run = Objects.requireNonNullElse(first.repeat, first);
-        thrown = run.thrown;
-        if (run.refused != null) {
-            warnings.onBadSql(run.refused.getKey(), run.refused.getValue(), transaction);
-        }
-        for (EarlyUse use : run.failedSql.values()) {
-            // Under the rules of a list, a command may catch such an error and go on.
-            if (run.plain
-                    || run.thrown != null
-                    || (!run.recovered && !use.statement().verb().equals("SELECT"))) {
-                requireNotEarly(use, transaction);
-            }
-            if (use.column() == null) {
-                warnings.onBadSql(use.statement(), use.failure(), transaction);
-            }
-        }
-        if (run.thrown != null
-                && !(run.thrown instanceof CommandRejectedException)
-                && Failures.unwrap(run.thrown) == null) {
-            for (SqlText query : run.wildcardQueries) {
-                requireNotEarly(new EarlyUse(query, null, run.thrown), transaction);
-            }
-            warnings.onException(run.thrown, transaction);
-        }
+        thrown = run.errors.thrown;
+        run.errors.review(run.plain, use -> requireNotEarly(use, transaction), warnings, transaction);
     }
 
     private void requireNotEarly(EarlyUse use, Transaction transaction) {

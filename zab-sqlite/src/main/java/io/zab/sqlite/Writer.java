@@ -5,11 +5,8 @@ import io.zab.Transaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -26,15 +23,12 @@ import org.sqlite.core.Codes;
 final class Writer implements AutoCloseable {
     private static final long REPEATABLE_BYTES_MAX = 64 << 20;
     private static final int COMMAND_OVERHEAD_BYTES = 200;
-    private static final int FAILED_SQL_MAX = 1000;
 
     private static final Pattern CREATE_VIRTUAL = Pattern.compile("\\s*CREATE\\s+VIRTUAL\\b");
 
     /** FTS5 keeps a setting in memory even after a rollback. It is inserted into the column that has the table's name. */
     private static final Pattern INDEX_SETTING = Pattern.compile(
             "\\bINTO\\s*(?:MAIN\\s*\\.\\s*)?([\\w#]+)\\s*\\(\\s*(\\1\\s*,\\s*RANK|RANK\\s*,\\s*\\1)\\s*\\)");
-
-    private static final Pattern CONTENT_OPTION = Pattern.compile("[(,]\\s*CONTENT\\s*=");
 
     interface Work<T extends @Nullable Object> {
         T run(Command command) throws SQLException;
@@ -59,28 +53,6 @@ final class Writer implements AutoCloseable {
 
     /** An error of this node, after which nothing may be stored. */
     private @Nullable Throwable failure;
-
-    /** What the checks need to know of the schema. */
-    private record Schema(
-            StoredTimeCalls timeCalls, Set<String> shadowTables, boolean defersKeys, boolean hasExternalContent) {
-        static Schema of(Database db) throws SQLException {
-            Set<String> shadowTables =
-                    new HashSet<>(db.column("SELECT name FROM pragma_table_list WHERE type = 'shadow'"));
-            boolean hasExternalContent = false;
-            for (String[] index : db.rows("SELECT name, sql FROM sqlite_schema WHERE sql LIKE 'CREATE VIRTUAL%fts%'")) {
-                if (CONTENT_OPTION.matcher(SqlText.of(index[1]).names()).find()) {
-                    hasExternalContent = true;
-                    // SQLite goes by the name alone, but such a table is the application's.
-                    shadowTables.removeIf((index[0] + "_content")::equalsIgnoreCase);
-                }
-            }
-            return new Schema(
-                    new StoredTimeCalls(db),
-                    shadowTables,
-                    db.number("SELECT count(*) FROM sqlite_schema WHERE sql LIKE '%DEFERRED%'") > 0,
-                    hasExternalContent);
-        }
-    }
 
     Writer(Database db) throws SQLException {
         this.db = db;
@@ -120,7 +92,7 @@ final class Writer implements AutoCloseable {
 
     private void onClockRead(String function) {
         if (running != null) {
-            schema.timeCalls.onClockRead(function, running.executing);
+            schema.timeCalls().onClockRead(function, running.executing);
         }
     }
 
@@ -196,12 +168,13 @@ final class Writer implements AutoCloseable {
             db.update("BEGIN IMMEDIATE");
             inTransaction = true;
         }
-        // These set last_insert_rowid() and changes() to 0, also for the driver's generated keys and update counts.
+        // This sets last_insert_rowid() to 0, also for the driver's generated keys.
         db.update("REPLACE INTO zab_local_reset VALUES (0)");
-        db.update("DELETE FROM zab_local_reset WHERE id = 1");
+        // This sets changes() to 0, also for its update counts.
+        db.update("DELETE FROM zab_local_reset WHERE 0");
         db.update("SAVEPOINT zab_command");
         functions.begin(transaction, script);
-        schema.timeCalls.onCommand();
+        schema.timeCalls().onCommand();
     }
 
     /**
@@ -246,7 +219,7 @@ final class Writer implements AutoCloseable {
             failure = thrown;
             throw thrown instanceof RuntimeException bug ? bug : new IllegalStateException(thrown);
         }
-        command.thrown = thrown;
+        command.errors.thrown = thrown;
         try {
             if (inTransaction && command.createsVirtualTable) {
                 db.update("ROLLBACK");
@@ -367,21 +340,7 @@ final class Writer implements AutoCloseable {
 
         private final JdbcTransaction jdbc = new JdbcTransaction(db, lent, this::checkDeferredKeys);
 
-        /** What has rejected the command. */
-        @Nullable
-        Throwable thrown;
-
-        /** The SQL that has failed, other than on a constraint. */
-        final Map<String, EarlyUse> failedSql = new LinkedHashMap<>();
-
-        /** Whether the command has written since then, as code does that falls back to other SQL. */
-        boolean recovered;
-
-        /** The last statement that was refused, perhaps for a mistyped verb. */
-        Map.@Nullable Entry<SqlText, SQLException> refused;
-
-        /** The statements whose columns a script may change. */
-        final Set<SqlText> wildcardQueries = new HashSet<>();
+        final CommandErrors errors = new CommandErrors();
 
         private @Nullable SqlText executing;
 
@@ -411,19 +370,19 @@ final class Writer implements AutoCloseable {
             if (changesSchema) {
                 schema = Schema.of(db);
             }
-            if (!schema.shadowTables.isEmpty()) {
+            if (!schema.shadowTables().isEmpty()) {
                 db.flushIndexes(); // An error belongs to this command, not to the next one or to the commit.
             }
             checkDeferredKeys();
             if (functions.clockReads() > 0) {
-                schema.timeCalls.check(functions, changesSchema ? null : changedRowids);
+                schema.timeCalls().check(functions, changesSchema ? null : changedRowids);
             }
             return result;
         }
 
         private void checkDeferredKeys() throws SQLException {
             try {
-                if (schema.defersKeys || changesSchema || usesPragma) {
+                if (schema.defersKeys() || changesSchema || usesPragma) {
                     deferredKeys.check();
                 }
             } catch (SQLException e) {
@@ -434,7 +393,7 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onRefused(SqlText statement, SQLException reason) {
-            refused = Map.entry(statement, reason);
+            errors.onRefused(statement, reason);
         }
 
         @Override
@@ -452,7 +411,7 @@ final class Writer implements AutoCloseable {
 
         private void inspect(SqlText statement) throws SQLException {
             SqlRules.checkWrite(statement);
-            SqlRules.checkTargets(statement, schema.shadowTables);
+            SqlRules.checkTargets(statement, schema.shadowTables());
             createsVirtualTable |= CREATE_VIRTUAL.matcher(statement.keywords()).lookingAt();
             if (createsVirtualTable && statement.verb().equals("ROLLBACK")) {
                 throw SqlRules.refusal(
@@ -489,7 +448,7 @@ final class Writer implements AutoCloseable {
             boolean equalOnAllNodes = (exhaustsRowids && Failures.has(thrown, SQLiteErrorCode.SQLITE_FULL))
                     || (inTransaction
                             && (!Failures.isLocal(thrown)
-                                    || ((schema.hasExternalContent || createsVirtualTable)
+                                    || ((schema.hasExternalContent() || createsVirtualTable)
                                             && Failures.has(thrown, SQLiteErrorCode.SQLITE_CORRUPT_VTAB))));
             if (!equalOnAllNodes && failure == null && (rejection == null || Failures.isLocal(thrown))) {
                 failure = thrown;
@@ -514,11 +473,7 @@ final class Writer implements AutoCloseable {
                     && !statement.withAbortForRollback().equals(statement.sql())) {
                 jdbc.onRollbackAction();
             }
-            if ((column != null || Failures.has(error, SQLiteErrorCode.SQLITE_ERROR))
-                    && failedSql.size() < FAILED_SQL_MAX) {
-                failedSql.put(column + statement.sql(), new EarlyUse(statement, column, error));
-                recovered = false;
-            }
+            errors.onFailed(statement, column, error);
         }
 
         @Override
@@ -528,10 +483,7 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onExecuted(SqlText statement) {
-            if (statement.keywords().indexOf('*') >= 0 && wildcardQueries.size() < FAILED_SQL_MAX) {
-                wildcardQueries.add(statement);
-            }
-            recovered |= Script.CHANGES_ROWS.contains(statement.verb());
+            errors.onExecuted(statement);
             try {
                 // The update hook misses tables without a rowid, and a DELETE of all rows.
                 switch (statement.verb()) {
@@ -563,7 +515,7 @@ final class Writer implements AutoCloseable {
         private long changesHash() {
             long hash = 0;
             for (Map.Entry<String, ChangedRows> table : changedRowids.entrySet()) {
-                if (!schema.shadowTables.contains(table.getKey())
+                if (!schema.shadowTables().contains(table.getKey())
                         && !table.getKey().startsWith("sqlite_")) {
                     hash += (table.getKey().hashCode() * 31L + table.getValue().getMin()) * 1_000_003
                             + table.getValue().getMax();
