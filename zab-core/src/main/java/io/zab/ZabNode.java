@@ -280,7 +280,8 @@ public interface ZabNode extends AutoCloseable {
      * was sent may take effect despite a failure, and is safe to repeat.
      *
      * @param target the voter that should lead, which may be this node
-     * @return a future that completes when {@code target} leads a quorum
+     * @return a future that completes when {@code target} leads a quorum. Unless this node is cut off, its status then
+     *     names that leader
      */
     default CompletableFuture<@Nullable Void> moveLeadership(PeerId target) {
         return transferLeadership(target);

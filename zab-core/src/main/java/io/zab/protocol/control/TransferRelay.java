@@ -16,7 +16,7 @@ final class TransferRelay {
 
     private static final int RECEIVED_MAX = 64;
 
-    /** A request that this node has passed on. It is confirmed once the leader has reported success. */
+    /** A request of this node. It is confirmed once the leader has reported success. */
     private record Sent(
             PeerId leader, PeerId target, long untilNanos, Consumer<@Nullable String> answer, boolean confirmed) {}
 
@@ -37,8 +37,14 @@ final class TransferRelay {
     void submit(PeerStatus status, PeerId target, long deadlineNanos, Consumer<@Nullable String> answer) {
         PeerId leader = status.leader();
         long id = ++lastId;
-        if (status.role() == Role.LEADING && status.established()) {
-            effects.decideTransfer(target, answer);
+        if (leader != null && status.role() == Role.LEADING && status.established()) {
+            effects.decideTransfer(target, failure -> {
+                if (failure == null) {
+                    sent.put(id, new Sent(leader, target, deadlineNanos + GRACE_NANOS, answer, true));
+                } else {
+                    answer.accept(failure);
+                }
+            });
         } else if (leader == null || status.role() != Role.FOLLOWING) {
             answer.accept("this node has no leader. Repeat the request when it is ready");
         } else if (links.send(leader, new Note.Move(id, target))) {

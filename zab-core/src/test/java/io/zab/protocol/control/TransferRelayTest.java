@@ -37,26 +37,13 @@ class TransferRelayTest {
     private final TransferRelay relay = new TransferRelay(links, effects);
 
     private static PeerStatus following(PeerId leader) {
+        return status(Role.FOLLOWING, leader);
+    }
+
+    private static PeerStatus status(Role role, PeerId leader) {
         Zxid none = Zxid.NONE;
         return new PeerStatus(
-                Role.FOLLOWING,
-                leader,
-                1,
-                true,
-                1,
-                none,
-                none,
-                none,
-                none,
-                true,
-                true,
-                true,
-                null,
-                0,
-                0,
-                List.of(),
-                null,
-                null);
+                role, leader, 1, true, 1, none, none, none, none, true, true, true, null, 0, 0, List.of(), null, null);
     }
 
     @BeforeEach
@@ -73,6 +60,17 @@ class TransferRelayTest {
         assertThat(answers).isEmpty();
         relay.advance(following(TARGET), 0);
         assertThat(answers).singleElement().isNull();
+    }
+
+    @Test
+    void leadersOwnTransferCompletesWhenItsStatusShowsTheNewLeader() {
+        List<String> own = new ArrayList<>();
+        relay.submit(status(Role.LEADING, LEADER), TARGET, 0, own::add);
+        running.remove(0).accept(null);
+        relay.advance(status(Role.LOOKING, null), 0);
+        assertThat(own).isEmpty();
+        relay.advance(following(TARGET), 0);
+        assertThat(own).singleElement().isNull();
     }
 
     @Test
