@@ -350,6 +350,31 @@ class StateMachineTest {
         }
     }
 
+    @Test
+    void requestedSnapshotDoesNotReportTheFailureOfAnEarlierOne() throws Exception {
+        List<CompletableFuture<Void>> writes = List.of(new CompletableFuture<>(), new CompletableFuture<>());
+        AtomicInteger taken = new AtomicInteger();
+        Journal journal = new Journal() {
+            @Override
+            public Snapshot snapshot() {
+                CompletableFuture<Void> write = writes.get(taken.getAndIncrement());
+                return out -> write.join();
+            }
+        };
+        try (RuntimeCluster cluster = new RuntimeCluster("requested", 1)) {
+            ZabNode node = cluster.start(1, journal, builder -> {});
+            cluster.awaitAllReady();
+            var first = node.admin().takeSnapshot(Duration.ofMinutes(1));
+            cluster.await("the first snapshot", () -> taken.get() == 1);
+            var second = node.admin().takeSnapshot(Duration.ofMinutes(1));
+            writes.get(0).completeExceptionally(new IllegalStateException("thrown by a test"));
+            assertThatThrownBy(first::get).hasMessageContaining("thrown by a test");
+            cluster.await("the second snapshot", () -> taken.get() == 2);
+            writes.get(1).completeExceptionally(new IllegalStateException("its own failure"));
+            assertThatThrownBy(second::get).hasMessageContaining("its own failure");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"exception", "error", "null"})
     void failedSnapshotMethodFailsOnlyThatSnapshot(String failure) throws Exception {

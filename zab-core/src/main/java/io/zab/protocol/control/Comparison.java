@@ -49,6 +49,7 @@ final class Comparison {
     private final Set<List<PeerId>> excused = new LinkedHashSet<>();
 
     private List<Difference> earlierRows = List.of();
+    private Set<PeerId> earlierOlderVoters = Collections.emptySet();
 
     Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
         this.position = position;
@@ -62,6 +63,7 @@ final class Comparison {
     Comparison next(Zxid at, Compare compare, Set<PeerId> nextVoters) {
         Comparison next = new Comparison(at, compare, nextVoters);
         next.earlierRows = rowDifferences();
+        next.earlierOlderVoters = olderVoters();
         next.excused.addAll(excused);
         next.excused.removeIf(pair -> !atStart && !nextVoters.contains(pair.get(0)) && !hasReported(pair.get(0)));
         digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(all, next.excused));
@@ -190,11 +192,22 @@ final class Comparison {
 
     /** Returns whether a voter runs 0.8.0 or older, which might leave service over a routine scan although it is right. */
     boolean hasOlderVoter() {
-        return digests.values().stream()
+        return !olderVoters().isEmpty();
+    }
+
+    private Set<PeerId> olderVoters() {
+        Set<PeerId> older = new TreeSet<>(earlierOlderVoters);
+        digests.values().stream()
                 .filter(Comparison::isScanned)
-                .flatMap(all -> all.entrySet().stream())
-                .anyMatch(each ->
-                        voters.contains(each.getKey()) && each.getValue().contents() != Contents.SCANNED);
+                .forEach(all -> all.forEach((node, digest) -> {
+                    if (digest.contents() == Contents.SCANNED) {
+                        older.remove(node);
+                    } else {
+                        older.add(node);
+                    }
+                }));
+        older.retainAll(voters);
+        return older;
     }
 
     boolean lacksScanAtStart() {

@@ -74,7 +74,7 @@ final class ScanSchedule {
     boolean isDue(long now) {
         long pause = now - beganAt;
         long price = DEBT_FACTOR * costNanos;
-        if (sinceBegin == Need.NONE && pause < SECOND << attempts) {
+        if (sinceBegin != Need.SOON && pause < SECOND << attempts) {
             return false; // A node may be unable to scan.
         }
         return switch (open) {

@@ -49,6 +49,8 @@ public final class ApplyControl {
             return false;
         }
 
+        default void cancelRoutineScan() {}
+
         /** Returns the view that is being written, for which the wanted one must wait, or null. */
         @Nullable
         Kind blockerOf(Kind wanted);
@@ -147,6 +149,9 @@ public final class ApplyControl {
     }
 
     private void trySnapshot(long now) {
+        if (requested) {
+            driver.cancelRoutineScan();
+        }
         // A trial must not put a snapshot off until the next batch, which may never come.
         requested |= driver.blockerOf(Kind.SNAPSHOT) == Kind.TRIAL;
         // Frequent checkpoints must not keep an export from starting.

@@ -22,7 +22,7 @@ public final class SnapshotWriter {
     private final SnapshotPolicy policy;
     private final NodeStore files;
     private final NodeScope scope;
-    private volatile long failedNanos;
+    private volatile Zxid failedAt = Zxid.NONE;
     private volatile @Nullable Throwable lastFailure;
 
     SnapshotWriter(
@@ -34,9 +34,9 @@ public final class SnapshotWriter {
         this.scope = scope;
     }
 
-    /** Returns why a snapshot has failed since that {@link System#nanoTime}, or null. Any thread. */
-    public @Nullable Throwable failureSince(long nanos) {
-        return failedNanos - nanos > 0 ? lastFailure : null;
+    /** Returns why a snapshot at or after that position has failed, or null. Any thread. */
+    public @Nullable Throwable failureSince(Zxid position) {
+        return failedAt.isBefore(position) ? null : lastFailure;
     }
 
     /** Takes the views, and returns the task that writes them. Apply thread. */
@@ -93,8 +93,8 @@ public final class SnapshotWriter {
             return;
         }
         lastFailure = cause;
-        failedNanos = System.nanoTime();
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(control.onFailed(failedNanos));
+        failedAt = zxid;
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(control.onFailed(System.nanoTime()));
         RuntimeMark.SNAPSHOT_FAILED.hit();
         String retry =
                 "the node keeps running and its log grows. The next attempt is in " + seconds + " s at the earliest";

@@ -68,6 +68,11 @@ public final class ViewDriver implements ApplyControl.Driver {
     }
 
     @Override
+    public void cancelRoutineScan() {
+        jobs.cancelRoutine();
+    }
+
+    @Override
     public @Nullable Kind blockerOf(Kind wanted) {
         return jobs.blockerOf(wanted);
     }

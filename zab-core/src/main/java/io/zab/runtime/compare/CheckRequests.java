@@ -92,12 +92,11 @@ public final class CheckRequests {
     }
 
     public CompletableFuture<Zxid> snapshot(Duration deadline) {
-        long began = System.nanoTime();
         long until = Nanos.until(deadline);
         return start("This node has no new snapshot: ", () -> {
             Zxid position = propose(new CheckRecord.TakeSnapshot(), until);
             while (context.files().store().durableSnapshot().isBefore(position)) {
-                Throwable failure = context.views().snapshots.failureSince(began);
+                Throwable failure = context.views().snapshots.failureSince(position);
                 if (failure != null) {
                     throw new IOException(failure + ". Its log has the details", failure);
                 }

@@ -137,7 +137,6 @@ public final class ReplicaChecks implements ApplyThread.Checks, ReplicaEffects {
     @Override
     public void onRecord(PeerId peer, CheckRecord record) {
         if (record instanceof CheckRecord.TakeSnapshot) {
-            context.views().jobs.cancelRoutine();
             context.views().control.request();
         } else {
             inBatch.add(new Received(peer, record));

@@ -3,6 +3,7 @@ package io.zab.protocol.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.protocol.control.ScanSchedule.Need;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +23,20 @@ class ScanScheduleTest {
         now += millis * MILLI;
         schedule.onProgress(now);
         schedule.onComplete();
+    }
+
+    @Test
+    void incompleteScansBackOffUnderWrites() {
+        schedule.request(Need.SOON);
+        int scans = 0;
+        for (; now < 3600 * SECOND; now += SECOND) {
+            schedule.request(Need.ROUTINE);
+            if (schedule.isDue(now)) {
+                schedule.onBegin(now);
+                scans++;
+            }
+        }
+        assertThat(scans).isBetween(5, 15);
     }
 
     @ParameterizedTest

@@ -39,6 +39,19 @@ class ApplyControlTest {
         assertThat(started).containsExactly(Kind.SNAPSHOT, Kind.EXPORT, Kind.TRIAL);
     }
 
+    @Test
+    void requestedSnapshotCancelsAScanThatBeganAfterTheRequest() {
+        Loop loop = new Loop(1, EnumSet.noneOf(Kind.class));
+        loop.writing = Kind.DIGEST;
+        loop.control.afterBatch(true, false, 0);
+        assertThat(loop.scanCancelled).isFalse();
+        loop.control.request();
+        loop.control.afterRound(0);
+        loop.scanCancelled = false;
+        loop.control.afterRound(0);
+        assertThat(loop.scanCancelled).isTrue();
+    }
+
     private static SnapshotHeader header(Zxid zxid) {
         var voters = new TreeMap<>(Map.of(PeerId.of(1), new StorageId(new UUID(2, 2))));
         var configuration = new Configuration(new FormationId(new UUID(3, 3)), voters, 1 << 20);
@@ -56,6 +69,7 @@ class ApplyControlTest {
         int batchesBehind;
         boolean exportWanted;
         boolean trialDue;
+        boolean scanCancelled;
         boolean requested;
         boolean positionUsed = true;
         Kind writing;
@@ -200,6 +214,11 @@ class ApplyControlTest {
         @Override
         public boolean isTrialDue() {
             return trialDue;
+        }
+
+        @Override
+        public void cancelRoutineScan() {
+            scanCancelled = true;
         }
 
         @Override
