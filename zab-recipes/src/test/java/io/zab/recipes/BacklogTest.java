@@ -106,7 +106,8 @@ class BacklogTest {
             cluster.get(other).lock("shared").acquireBlocking().close();
 
             assertThat(held.isValid()).isFalse();
-            assertThatThrownBy(waiting::get).hasMessageContaining("lagged behind the log");
+            // A stall of the machine takes precedence as the cause.
+            assertThatThrownBy(waiting::get).hasMessageFindingMatch("lagged behind the log|this process stalled");
             slow = false;
         }
     }

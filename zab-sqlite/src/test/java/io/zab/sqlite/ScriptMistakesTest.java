@@ -57,6 +57,7 @@ class ScriptMistakesTest {
             cluster.get(1)
                     .propose(new SqlMachine.Run("INSERT INTO notes VALUES (1)"))
                     .join();
+            cluster.await(() -> cluster.node(1).status().ready());
             assertThatThrownBy(() -> cluster.node(1).awaitMountsActive(Duration.ofSeconds(1)))
                     .hasMessageContainingAll("no such table", "ALTER TABLE note");
 
