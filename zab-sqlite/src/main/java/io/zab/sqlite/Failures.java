@@ -52,6 +52,14 @@ final class Failures {
         return unknown.lookingAt() ? Integer.parseInt(unknown.group(1)) & 0xFF : failure.getErrorCode();
     }
 
+    /** Returns whether a statement's conflict clause applies to this error. */
+    static boolean isConflict(Throwable failure) {
+        return failure instanceof SQLException sql
+                && sql.getErrorCode() == Codes.SQLITE_CONSTRAINT
+                && !has(failure, SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY)
+                && !has(failure, SQLiteErrorCode.SQLITE_CONSTRAINT_DATATYPE);
+    }
+
     static boolean mayBeOfTemporaryFile(Throwable failure) {
         return Stream.of(
                         SQLiteErrorCode.SQLITE_FULL,

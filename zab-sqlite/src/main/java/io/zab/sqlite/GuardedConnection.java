@@ -134,7 +134,12 @@ abstract class GuardedConnection {
     }
 
     final synchronized boolean isUnused() {
-        return listings.isEmpty() && unclosed.stream().noneMatch(Statement.class::isInstance);
+        for (AutoCloseable each : unclosed) {
+            if (each instanceof CoreStatement) {
+                return false;
+            }
+        }
+        return listings.isEmpty();
     }
 
     final synchronized boolean hasCursorBesides(@Nullable Object handle) {
@@ -230,7 +235,6 @@ abstract class GuardedConnection {
                 return null;
             }
             if (target instanceof KeptStatement kept) {
-
                 unclosed.remove(kept.resultSet());
             }
             return call(method, args);

@@ -9,7 +9,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Map;
+import java.util.Queue;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class SourceConnection implements InvocationHandler {
     /** By statement. */
     private final Map<Object, Integer> timeouts = new WeakHashMap<>();
 
+    /** The connections that hold this one's result sets of metadata. */
+    private final Queue<SourceConnection> listings = new ConcurrentLinkedQueue<>();
+
     private long viewDeadline;
     private volatile long deadline;
     private volatile boolean closed;
@@ -58,6 +63,9 @@ final class SourceConnection implements InvocationHandler {
             case "close", "abort" -> {
                 closed = true;
                 release();
+                for (SourceConnection listing : listings) {
+                    listing.release();
+                }
             }
             case "setAutoCommit" -> {
                 if (!args[0].equals(autoCommit)) {
@@ -99,8 +107,16 @@ final class SourceConnection implements InvocationHandler {
 
     /** A pool does not close a result set of metadata, so that must not hold this connection's view. */
     private @Nullable Object describe(Method method, Object[] args) throws Throwable {
-        return (method.getReturnType() == ResultSet.class && !closed ? new SourceConnection(source) : this)
-                .forward(true, method, args);
+        if (method.getReturnType() != ResultSet.class || closed) {
+            return forward(true, method, args);
+        }
+        listings.removeIf(earlier -> {
+            Reader loan = earlier.reader;
+            return loan == null || loan.isLost();
+        });
+        SourceConnection listing = new SourceConnection(source);
+        listings.add(listing);
+        return listing.forward(true, method, args);
     }
 
     private synchronized @Nullable Object forward(boolean toMetaData, Method method, Object[] args) throws Throwable {

@@ -81,7 +81,6 @@ final class TrialSchema implements AutoCloseable {
             pending.add(version);
         }
         for (Problem found; (found = attempt(db, scripts, pending)) != null; ) {
-
             if (scripts.isPlain(found.version) && !isCorrectedCopy(db, scripts, pending, found)) {
                 return found;
             }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteErrorCode;
-import org.sqlite.core.Codes;
 
 /**
  * Runs commands as savepoints of one transaction, which only {@link #commit} ends. Confined to the apply thread.
@@ -468,9 +467,7 @@ final class Writer implements AutoCloseable {
 
         @Override
         void onFailedSql(SqlText statement, @Nullable Object column, Throwable error) {
-            if (error instanceof SQLException sql
-                    && sql.getErrorCode() == Codes.SQLITE_CONSTRAINT
-                    && !statement.withAbortForRollback().equals(statement.sql())) {
+            if (Failures.isConflict(error) && !statement.withAbortForRollback().equals(statement.sql())) {
                 jdbc.onRollbackAction();
             }
             errors.onFailed(statement, column, error);

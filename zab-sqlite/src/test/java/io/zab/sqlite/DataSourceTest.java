@@ -133,6 +133,15 @@ class DataSourceTest {
     }
 
     @Test
+    void closingAConnectionClosesItsResultSetsOfMetadata() throws SQLException {
+        Connection db = source(false).getConnection();
+        var tables = db.getMetaData().getTables(null, null, "t", null);
+        assertThat(tables.next()).isTrue();
+        db.close();
+        assertThat(tables.isClosed()).isTrue();
+    }
+
+    @Test
     void forgottenConnectionBlocksNeitherACopyNorAClose() throws SQLException {
         insert(1);
         Connection db = source(false).getConnection();

@@ -224,6 +224,24 @@ class PlainDriverTest {
     }
 
     @Test
+    void orRollbackIgnoresForeignKeysAndTypesLikeSqlite() throws Exception {
+        try (var driven = open()) {
+            driven.run("CREATE TABLE loans (account INTEGER REFERENCES accounts) STRICT");
+            for (String account : List.of("7", "'seven'")) {
+                assertThat(driven.run(db -> {
+                            db.setAutoCommit(false);
+                            assertThatThrownBy(
+                                            () -> execute(db, "INSERT OR ROLLBACK INTO loans VALUES (" + account + ")"))
+                                    .hasMessageContaining("SQLITE_CONSTRAINT");
+                            db.commit();
+                            return "committed";
+                        }))
+                        .isEqualTo("committed");
+            }
+        }
+    }
+
+    @Test
     void failureThatOtherNodesMayNotHaveStopsTheNode() throws Exception {
         List<Connection> kept = new ArrayList<>();
         for (Sqlite.Query<?> command : List.<Sqlite.Query<?>>of(
