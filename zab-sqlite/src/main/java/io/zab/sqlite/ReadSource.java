@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransientConnectionException;
-import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.logging.Logger;
@@ -18,11 +17,8 @@ final class ReadSource implements DataSource {
     private static final Function<SqliteStateMachine<?, ?>, @Nullable Readers> READERS =
             machine -> machine.hasSchema() ? machine.opened().readers() : null;
 
-    private static final Duration SHARING_WAIT = Duration.ofMillis(10);
-
     private final Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount;
     private final boolean local;
-    private final SharedRead<Readers> barrier;
 
     /** From an earlier read, so the node had finished restoring that database. */
     private volatile @Nullable Readers known;
@@ -30,7 +26,6 @@ final class ReadSource implements DataSource {
     ReadSource(Mount<?, ?, ? extends SqliteStateMachine<?, ?>> mount, boolean local) {
         this.mount = mount;
         this.local = local;
-        this.barrier = new SharedRead<>(() -> local ? mount.readLocal(READERS) : mount.read(READERS), SHARING_WAIT);
     }
 
     /** Returns once the last commit is as new as this source promises. */
@@ -45,7 +40,7 @@ final class ReadSource implements DataSource {
             return readers;
         }
         try {
-            while ((readers = barrier.get()) == null) {
+            while ((readers = (local ? mount.readLocal(READERS) : mount.read(READERS)).get()) == null) {
                 Sqlite.query(mount, db -> true).get(); // It waits for the first script.
             }
             known = readers;

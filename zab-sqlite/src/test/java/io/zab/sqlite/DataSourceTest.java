@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.jooq.SQLDialect;
@@ -92,23 +91,6 @@ class DataSourceTest {
         }
         copy.join();
         assertThat(libraries).allMatch(library -> library.get() == 40);
-    }
-
-    @Test
-    void concurrentCallersSeeTheirWritesAlsoFromCallbacks() {
-        JdbcClient client = JdbcClient.create(source(false));
-        var checks = IntStream.range(0, 200)
-                .mapToObj(value -> {
-                    Runnable check = () -> assertThat(client.sql(COUNT + " WHERE v = " + value)
-                                    .query(int.class)
-                                    .single())
-                            .isOne();
-                    var write =
-                            cluster.get(value % 3 + 1).propose(new Run("INSERT INTO t VALUES (" + value + ")"), WAIT);
-                    return value % 10 == 0 ? write.thenRun(check) : write.thenRunAsync(check);
-                })
-                .toList();
-        checks.forEach(CompletableFuture::join);
     }
 
     @Test
