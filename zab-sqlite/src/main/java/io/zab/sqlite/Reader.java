@@ -69,6 +69,10 @@ final class Reader extends GuardedConnection implements AutoCloseable {
         return source != null && cancelled.getAsBoolean();
     }
 
+    boolean isClosed() {
+        return revoked;
+    }
+
     boolean isLost() {
         return revoked || failure != null || (hasView && isOverdue());
     }

@@ -112,7 +112,7 @@ final class SourceConnection implements InvocationHandler {
         }
         listings.removeIf(earlier -> {
             Reader loan = earlier.reader;
-            return loan == null || loan.isLost();
+            return loan == null || loan.isClosed();
         });
         SourceConnection listing = new SourceConnection(source);
         listings.add(listing);

@@ -3,6 +3,7 @@ package io.zab.sqlite;
 import static io.zab.sqlite.SqlMachine.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.zab.Mount;
 import io.zab.PeerId;
@@ -137,6 +138,19 @@ class DataSourceTest {
         Connection db = source(false).getConnection();
         var tables = db.getMetaData().getTables(null, null, "t", null);
         assertThat(tables.next()).isTrue();
+        db.close();
+        assertThat(tables.isClosed()).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void closingAConnectionClosesAResultSetOfMetadataThatHasTimedOut() throws SQLException {
+        Connection db = source(false).getConnection();
+        var tables = db.getMetaData().getTables(null, null, "t", null);
+        assertThat(tables.next()).isTrue();
+        cluster.await(
+                "a timeout", WAIT, () -> catchThrowable(() -> tables.getString(3)) instanceof SQLTimeoutException);
+        db.getMetaData().getTableTypes().close();
         db.close();
         assertThat(tables.isClosed()).isTrue();
     }
