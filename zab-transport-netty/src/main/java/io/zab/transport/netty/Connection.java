@@ -29,6 +29,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Allocated up front; enough for a typical batch or snapshot chunk. Larger buffers grow as bytes arrive. */
     private static final int PEER_TRUSTED_BYTES = 2 << 20;
 
+    private final String label;
     private final Channel channel;
     private final FrameReader reader = new FrameReader(HANDSHAKE_FRAME_BYTES_MAX, 0, this);
     private Phase phase;
@@ -39,7 +40,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private int level = HelloCodec.VERSION_MIN;
     private boolean closed;
 
-    Connection(Channel channel, Phase phase) {
+    Connection(String label, Channel channel, Phase phase) {
+        this.label = label;
         this.channel = channel;
         this.phase = phase;
     }
@@ -195,7 +197,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException) && !closed) {
-            LOG.error("Unexpected error on the connection to {}", remote(), cause);
+            LOG.error("{}: unexpected error on the connection to {}", label, remote(), cause);
         }
         String message = cause.getMessage();
         closeAsLost(message == null ? cause.toString() : message);

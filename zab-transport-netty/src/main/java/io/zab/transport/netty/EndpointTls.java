@@ -33,7 +33,7 @@ final class EndpointTls {
     private final boolean allowPlaintext;
     private final Executor loop;
     private final KeyReloader reloader;
-    private final HandshakeWorker worker = new HandshakeWorker();
+    private final HandshakeWorker worker;
 
     /** Every open connection that is not known to be plaintext. The reloader's thread reads this too. */
     private final Set<TlsConnection> connections = ConcurrentHashMap.newKeySet();
@@ -51,6 +51,7 @@ final class EndpointTls {
         this.callerFilter = callerFilter;
         this.allowPlaintext = allowPlaintext;
         this.loop = loop;
+        this.worker = new HandshakeWorker(LinkLog.label(hello.get()));
         this.reloader = new KeyReloader(tls, hello, reloadMillis, this::closeUntrusted);
     }
 

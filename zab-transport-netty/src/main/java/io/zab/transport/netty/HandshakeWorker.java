@@ -15,7 +15,12 @@ final class HandshakeWorker {
 
     private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
     private final Thread thread = new Thread(this::run, "zab-network-handshakes");
+    private final String label;
     private volatile boolean closed;
+
+    HandshakeWorker(String label) {
+        this.label = label;
+    }
 
     void start(Thread.UncaughtExceptionHandler onDeath) {
         thread.setDaemon(true);
@@ -41,7 +46,7 @@ final class HandshakeWorker {
                 LOG.trace("The handshake thread was interrupted");
             } catch (RuntimeException | Error e) {
                 // The connection's timeout closes it.
-                LOG.error("A TLS handshake failed unexpectedly", e);
+                LOG.error("{}: a TLS handshake failed unexpectedly", label, e);
             }
         }
     }
@@ -51,7 +56,7 @@ final class HandshakeWorker {
         closed = true;
         thread.interrupt();
         if (!Waiting.forEnd(thread, untilNanos)) {
-            LOG.warn("A TLS handshake continues after close(); {}", Waiting.at(thread));
+            LOG.warn("{}: a TLS handshake continues after close(); {}", label, Waiting.at(thread));
         }
     }
 }

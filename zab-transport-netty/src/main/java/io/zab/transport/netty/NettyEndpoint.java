@@ -182,7 +182,7 @@ final class NettyEndpoint implements Endpoint {
 
     private Connection prepare(Channel channel, Phase phase) {
         SocketOptions.apply(channel, transport.loops().epoll());
-        Connection connection = new Connection(channel, phase);
+        Connection connection = new Connection(label, channel, phase);
         channel.pipeline().addLast(connection);
         channels.add(channel);
         channel.closeFuture().addListener(done -> channels.remove(channel));

@@ -86,7 +86,7 @@ class HelloFuzzTest implements FuzzTarget {
     private static boolean read(byte[] input) {
         EmbeddedChannel channel = new EmbeddedChannel();
         Acceptor acceptor = new Acceptor();
-        channel.pipeline().addLast(new Connection(channel, acceptor));
+        channel.pipeline().addLast(new Connection("test", channel, acceptor));
         int step = 1 + (input[0] & 0x7F);
         for (int at = 1; at < input.length && acceptor.malformed == null && acceptor.lost == null; at += step) {
             channel.writeInbound(Unpooled.wrappedBuffer(input, at, Math.min(step, input.length - at)));

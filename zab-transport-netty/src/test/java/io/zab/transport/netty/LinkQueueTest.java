@@ -109,7 +109,7 @@ class LinkQueueTest {
                 mine,
                 hello(1),
                 1,
-                new Connection(connected, new InboundHandshake(endpoint)),
+                new Connection("test", connected, new InboundHandshake(endpoint)),
                 queueBytesMax);
     }
 
