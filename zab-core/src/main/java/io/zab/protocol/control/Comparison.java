@@ -49,7 +49,7 @@ final class Comparison {
     private final Set<List<PeerId>> excused = new LinkedHashSet<>();
 
     private List<Difference> earlierRows = List.of();
-    private Set<PeerId> earlierOlderVoters = Collections.emptySet();
+    private Set<PeerId> knownOlderVoters = Collections.emptySet();
 
     Comparison(Zxid position, Compare compare, Set<PeerId> voters) {
         this.position = position;
@@ -63,7 +63,7 @@ final class Comparison {
     Comparison next(Zxid at, Compare compare, Set<PeerId> nextVoters) {
         Comparison next = new Comparison(at, compare, nextVoters);
         next.earlierRows = rowDifferences();
-        next.earlierOlderVoters = olderVoters();
+        next.knownOlderVoters = olderVoters();
         next.excused.addAll(excused);
         next.excused.removeIf(pair -> !atStart && !nextVoters.contains(pair.get(0)) && !hasReported(pair.get(0)));
         digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(all, next.excused));
@@ -196,7 +196,7 @@ final class Comparison {
     }
 
     private Set<PeerId> olderVoters() {
-        Set<PeerId> older = new TreeSet<>(earlierOlderVoters);
+        Set<PeerId> older = new TreeSet<>(knownOlderVoters);
         digests.values().stream()
                 .filter(Comparison::isScanned)
                 .forEach(all -> all.forEach((node, digest) -> {
