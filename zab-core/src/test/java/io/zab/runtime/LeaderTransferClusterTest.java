@@ -248,16 +248,14 @@ class LeaderTransferClusterTest {
             int follower = cluster.follower();
             assertFails(
                     cluster.node(follower).transferLeadership(PeerId.of(follower)),
-                    "Leadership of cluster \"refused\" was not transferred to peer " + follower + ": peer " + follower
+                    "leadership of cluster \"refused\" to peer " + follower + " failed: peer " + follower
                             + " is not the leader; send the request to peer " + leader);
             assertFails(
                     cluster.node(leader).transferLeadership(PeerId.of(9)), "peer 9 is not one of the voters [1, 2, 3]");
             cluster.node(leader).transferLeadership(PeerId.of(leader)).get(20, TimeUnit.SECONDS);
             cluster.close(follower);
             assertFails(cluster.node(leader).transferLeadership(PeerId.of(follower)), "does not follow this leader");
-            assertFails(
-                    cluster.node(follower).transferLeadership(),
-                    "was not transferred to another peer: the node was closed");
+            assertFails(cluster.node(follower).transferLeadership(), "to another peer failed: the node was closed");
         }
     }
 

@@ -83,7 +83,9 @@ class MoveLeadershipTest {
         start(builder -> {});
         CompletableFuture<Void> move = sendUnanswered(cluster.follower());
         cluster.network.cut(cluster.follower(), cluster.leader());
-        assertThatThrownBy(move::get).hasMessageContaining("broke. The transfer may still happen");
+        assertThatThrownBy(move::get)
+                .hasMessageContaining("broke. The transfer may still happen")
+                .hasMessageNotContaining("not transferred");
     }
 
     @Test

@@ -88,8 +88,8 @@ public final class RequestExceptions {
      * @param reason the reason, as a clause
      */
     public ZabException transferFailed(@Nullable PeerId target, String reason) {
-        return new ZabException("Leadership of " + board.clusterLabel() + " was not transferred to "
-                + (target == null ? "another peer" : "peer " + target) + ": " + reason);
+        return new ZabException("The request to transfer the leadership of " + board.clusterLabel() + " to "
+                + (target == null ? "another peer" : "peer " + target) + " failed: " + reason);
     }
 
     /**

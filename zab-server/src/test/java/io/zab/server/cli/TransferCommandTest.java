@@ -33,7 +33,7 @@ class TransferCommandTest {
                     "a follower names the leader",
                     () -> ends(shell, "transfer --to 1" + BOTH, 0, "node 1")
                             && ends(shell, "transfer --server 8082", 1, "the leader is node 1"));
-            await(shell, "transfer --to 7" + BOTH, 1, "was not transferred");
+            await(shell, "transfer --to 7" + BOTH, 1, "to peer 7 failed");
             assertThat(shell.run(2, "transfer --to 1,2" + BOTH).err()).contains("one node id");
             URI server = URI.create("http://127.0.0.1:" + shell.port(8081));
             assertThat(new NodeClient()
