@@ -23,6 +23,8 @@ module io.zab {
             io.zab.testkit;
     exports io.zab.protocol to
             io.zab.testkit;
+    exports io.zab.protocol.peer to
+            io.zab.testkit;
     exports io.zab.protocol.ondisk to
             io.zab.testkit;
     exports io.zab.storage to

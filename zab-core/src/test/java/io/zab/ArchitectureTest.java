@@ -44,6 +44,7 @@ class ArchitectureTest {
     private static final String CONCURRENT = "io.zab.concurrent";
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
+    private static final String PEER = "io.zab.protocol.peer";
     private static final String CONTROL = "io.zab.protocol.control";
     private static final String REPLICA = "io.zab.protocol.replica";
     private static final String ON_DISK = "io.zab.protocol.ondisk";
@@ -51,6 +52,15 @@ class ArchitectureTest {
     private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
     private static final String TRANSPORT = "io.zab.transport";
+
+    /** The layers of a peer. A package may use only itself and the layers after its own. */
+    private static final List<List<String>> PEER_LAYERS = List.of(
+            List.of(PEER),
+            List.of(PROTOCOL + ".election", PROTOCOL + ".follower", PROTOCOL + ".leader"),
+            List.of(PROTOCOL + ".sync"),
+            List.of(PROTOCOL + ".state"),
+            List.of(PROTOCOL + ".history"),
+            List.of(PROTOCOL));
 
     /** The runtime and its sub-packages. Each may use only those after it. */
     private static final List<String> RUNTIME_LAYERS = List.of(
@@ -97,14 +107,49 @@ class ArchitectureTest {
     }
 
     @Test
-    void peerDoesNotDependOnTheControlLayer() {
-        classes()
-                .that()
-                .resideInAPackage(PROTOCOL)
-                .should(haveNoDependency(
-                        "on the control layer",
-                        dependency -> List.of(CONTROL, REPLICA).contains(packageOf(dependency.getTargetClass()))))
+    void peerPackagesUseOnlyTheLayersBelowThem() {
+        for (int layer = 0; layer < PEER_LAYERS.size(); layer++) {
+            List<String> below =
+                    PEER_LAYERS.stream().skip(layer + 1).flatMap(List::stream).toList();
+            for (String own : PEER_LAYERS.get(layer)) {
+                classes()
+                        .that()
+                        .resideInAPackage(own)
+                        .should(dependOnlyOn(
+                                "itself and " + below + " of the protocol's packages",
+                                type -> !isIn(type, PROTOCOL)
+                                        || packageOf(type).equals(own)
+                                        || below.contains(packageOf(type))))
+                        .check(PRODUCTION);
+            }
+        }
+    }
+
+    /** The inner layers' classes are public only for the layers above them. */
+    @Test
+    void runtimeAndControlLayerUseOnlyWhatADriverNeeds() {
+        List<String> inner = PEER_LAYERS.subList(1, PEER_LAYERS.size() - 1).stream()
+                .flatMap(List::stream)
+                .toList();
+        for (String packageName : List.of(RUNTIME, CONTROL, REPLICA, ON_DISK)) {
+            check(packageName, dependOnlyOn("other packages than " + inner, type -> !inner.contains(packageOf(type))));
+        }
+    }
+
+    @Test
+    void protocolHasNoPublicMutableField() {
+        fields().that()
+                .areDeclaredInClassesThat()
+                .resideInAPackage(PROTOCOL + "..")
+                .and()
+                .arePublic()
+                .should()
+                .beFinal()
                 .check(PRODUCTION);
+    }
+
+    @Test
+    void controlLayerDoesNotDependOnTheComparisons() {
         check(
                 CONTROL,
                 haveNoDependency(
@@ -321,6 +366,8 @@ class ArchitectureTest {
                         Set.of("io.zab.recipes", "io.zab.testkit", "io.zab.transport.netty"),
                         PROTOCOL,
                         Set.of("io.zab.testkit"),
+                        PEER,
+                        Set.of("io.zab.testkit"),
                         ON_DISK,
                         Set.of("io.zab.testkit"),
                         STORAGE,
@@ -330,8 +377,9 @@ class ArchitectureTest {
 
     @Test
     void everyPackageIsCoveredByTheseRules() {
-        List<String> covered = new ArrayList<>(List.of(
-                API, COLLECT, CONCURRENT, MESSAGE, PROTOCOL, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+        List<String> covered = new ArrayList<>(
+                List.of(API, COLLECT, CONCURRENT, MESSAGE, CONTROL, REPLICA, ON_DISK, STORAGE, DISK, TRANSPORT));
+        PEER_LAYERS.forEach(covered::addAll);
         covered.addAll(RUNTIME_LAYERS);
 
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
@@ -379,7 +427,7 @@ class ArchitectureTest {
 
     /** The sub-packages of {@link #RUNTIME} and {@link #PROTOCOL} count as part of them. */
     private static boolean isIn(JavaClass type, String... packageNames) {
-        String name = Set.of(CONTROL, REPLICA, ON_DISK).contains(packageOf(type)) ? PROTOCOL : packageOf(type);
+        String name = packageOf(type).startsWith(PROTOCOL + ".") ? PROTOCOL : packageOf(type);
         return Arrays.asList(packageNames).contains(RUNTIME_LAYERS.contains(name) ? RUNTIME : name);
     }
 

@@ -38,6 +38,6 @@ public interface ChangeRequest {
         return null;
     }
 
-    /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
+    /** Returns the deadline, on the clock passed to {@code Peer.tick}. */
     long deadlineNanos();
 }

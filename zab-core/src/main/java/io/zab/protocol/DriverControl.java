@@ -4,7 +4,7 @@ import io.zab.Transaction;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Lets the testkit observe, pause and crash the runtime that drives a {@link Peer}. Every started node implements it. All
+ * Lets the testkit observe, pause and crash the runtime that drives a {@code Peer}. Every started node implements it. All
  * methods may be called by any thread and return at once.
  */
 public interface DriverControl {

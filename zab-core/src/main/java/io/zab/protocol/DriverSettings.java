@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a peer must know about its driver and the application.
  *
- * @param groupsCommits whether requests wait briefly for others. The driver must then honour {@link Peer#groupDelayNanos}
+ * @param groupsCommits whether requests wait briefly for others. The driver must then honour {@code Peer.groupDelayNanos}
  * @param snapshotForEmptyPeer returns the least position of a snapshot that an empty peer should wait for, or {@link Zxid#NONE}
  * @param recordNanos the mean duration of a transaction, from which the peer estimates a replay; 0 if unknown
  * @param database if present, the peer applies only records that are durable here, and keeps the log for voters that are behind
@@ -20,6 +20,9 @@ public record DriverSettings(
         LongSupplier recordNanos,
         @Nullable Database database,
         boolean stopsIfOrphaned) {
+    /** How long an empty peer waits for a new snapshot. One that takes longer has failed, or is too large to save much. */
+    public static final long FRESH_SNAPSHOT_WAIT_NANOS = 5_000_000_000L;
+
     public static final DriverSettings NONE = new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, false);
 
     /** The size of the recovered log, and how much log is worth keeping to spare a voter a full copy of the database. */

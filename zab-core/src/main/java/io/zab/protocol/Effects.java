@@ -13,7 +13,7 @@ import io.zab.message.StoreOp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outputs of a {@link Peer}: everything it asks its driver to do.
+ * The outputs of a {@code Peer}: everything it asks its driver to do.
  *
  * <p>The peer calls these methods in order, on the thread that delivers its inputs. Implementations must not call back
  * into the peer; they deliver results later, as inputs.
@@ -26,23 +26,23 @@ public interface Effects {
     void disconnect(PeerId peer, long link, String reason);
 
     /**
-     * Performs a log operation, in order. Operations are numbered from 1. Call {@link Peer#stored} once all operations
+     * Performs a log operation, in order. Operations are numbered from 1. Call {@code Peer.stored} once all operations
      * up to {@code number} are durable.
      */
     void store(long number, StoreOp op);
 
-    /** Performs a read that sees all earlier log operations. Deliver the result with {@link Peer#read}. */
+    /** Performs a read that sees all earlier log operations. Deliver the result with {@code Peer.read}. */
     void read(long id, ReadOp op);
 
     /**
-     * Applies the next committed batch. Report progress with {@link Peer#applied}. The peer limits the number of
+     * Applies the next committed batch. Report progress with {@code Peer.applied}. The peer limits the number of
      * unapplied bytes.
      */
     void apply(Batch batch);
 
     /**
      * Replaces the application's state with the durably installed snapshot that has this header. Later batches continue
-     * from the snapshot. Report completion with {@link Peer#restored}.
+     * from the snapshot. Report completion with {@code Peer.restored}.
      */
     void restore(SnapshotHeader header);
 
@@ -56,17 +56,17 @@ public interface Effects {
     void settle(WriteRequest request, Outcome outcome);
 
     /**
-     * Completes a {@link Peer#transfer}. If {@code reason} is null, the target is now the leader. Otherwise the
+     * Completes a {@code Peer.transfer}. If {@code reason} is null, the target is now the leader. Otherwise the
      * transfer failed and {@code reason} is the reason, worded as a clause.
      */
     void transferred(TransferRequest transfer, @Nullable String reason);
 
-    /** Completes a {@link Peer#change}. A driver that requests changes must override this. */
+    /** Completes a {@code Peer.change}. A driver that requests changes must override this. */
     default void changed(ChangeRequest request, ChangeOutcome outcome) {}
 
     /**
      * Allows a read to run between two transactions once the application has applied {@code point}. Call
-     * {@link Peer#barriersDone} afterwards, even if the read was skipped because it was no longer needed.
+     * {@code Peer.barriersDone} afterwards, even if the read was skipped because it was no longer needed.
      */
     void barrierReached(ReadRequest barrier, Zxid point);
 

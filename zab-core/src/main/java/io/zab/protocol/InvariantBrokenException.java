@@ -7,7 +7,7 @@ package io.zab.protocol;
 public final class InvariantBrokenException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    InvariantBrokenException(String message) {
+    public InvariantBrokenException(String message) {
         super(message + ". This is a bug in zab, please report it with this node's log");
     }
 }

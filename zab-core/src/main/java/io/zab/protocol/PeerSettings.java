@@ -175,7 +175,7 @@ public record PeerSettings(
          * Returns the size at which a block or batch is closed. G1 allocates arrays of 512 KiB and more in regions of
          * their own, which starts extra collections.
          */
-        int packedBytesMax() {
+        public int packedBytesMax() {
             return Math.min(batchBytesMax, PACKED_BYTES_MAX);
         }
 
@@ -183,12 +183,12 @@ public record PeerSettings(
          * Returns the size of a log read that fills a window. Each reader gets one read between two fsyncs, so smaller
          * reads could be slower than the log grows, and a peer that has fallen out of the cache would never catch up.
          */
-        int readBytes(long window, long used) {
+        public int readBytes(long window, long used) {
             return (int) Math.min(Integer.MAX_VALUE, Math.max(window - used, Math.min(window, batchBytesMax)));
         }
 
         /** Returns the bytes that {@code batch} counts against a limit. */
-        int weigh(Batch batch) {
+        public int weigh(Batch batch) {
             return batch.lengthBytes() + batchOverheadBytes;
         }
 
@@ -196,7 +196,7 @@ public record PeerSettings(
          * Returns the window of each of a leader's other voters. They share the memory that it keeps for further voters,
          * which is at least two batches for each, unless observers use it. Every follower has memory for a full window.
          */
-        long voterWindowBytes(int voters, int observers) {
+        public long voterWindowBytes(int voters, int observers) {
             long unused = Math.min(followersMax - observers, VOTERS_MAX - 1) - voters;
             if (followersMax == Integer.MAX_VALUE || voters == 0 || unused <= 0) {
                 return followerWindowBytes;

@@ -4,9 +4,6 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.message.FormationId;
-import io.zab.message.StorageId;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,42 +49,6 @@ public record PeerStatus(
         List<Other> peers,
         @Nullable String notReadyReason,
         PeerMembers members) {
-    static PeerStatus of(PeerContext context, PeerRole role, boolean ready) {
-        boolean established = role instanceof Leading leading && leading.established()
-                || role instanceof Following following && following.upToDate();
-        boolean bootstrapped = context.membership().formed();
-        return new PeerStatus(
-                role.role(),
-                role.leader(),
-                role.epoch(),
-                established,
-                context.promise().epoch(),
-                context.history.last(),
-                context.history.durable(),
-                context.history.committed(),
-                context.feed.applied(),
-                ready,
-                bootstrapped ? context.isVoter() : context.settings.listens(),
-                bootstrapped,
-                context.clusterId(),
-                context.submissions.unsettled(),
-                context.barriers.unanswered(),
-                others(context.membership().ids(), context, role),
-                ready ? null : notReadyReason(context, role, established) + context.catchUp.describeReplay(),
-                PeerMembers.of(context));
-    }
-
-    /** The state of these peers, except this one. */
-    static List<Other> others(Collection<PeerId> peers, PeerContext context, PeerRole role) {
-        List<Other> others = new ArrayList<>();
-        for (PeerId peer : peers) {
-            if (!peer.equals(context.self)) {
-                others.add(Other.of(peer, context, role));
-            }
-        }
-        return others;
-    }
-
     /** Returns a copy that is not ready, for a reason outside the protocol. */
     public PeerStatus unready(String reason) {
         return unready(role, reason);
@@ -120,12 +81,6 @@ public record PeerStatus(
                 members);
     }
 
-    private static String notReadyReason(PeerContext context, PeerRole role, boolean established) {
-        return established && context.submissions.resendBarrierPassed()
-                ? "waiting for this process's registration record to be applied"
-                : role.notReadyReason();
-    }
-
     /**
      * Another peer as seen from this one.
      *
@@ -146,24 +101,5 @@ public record PeerStatus(
             @Nullable Zxid acknowledged,
             boolean voter,
             boolean upToDate,
-            long diskWaitNanos) {
-        private static Other of(PeerId peer, PeerContext context, PeerRole role) {
-            Links.Link link = context.links.to(peer);
-            FollowerProgress session = role instanceof Leading leading ? leading.session(peer) : null;
-            StorageId storage = session != null ? session.storage : link != null ? link.storage : null;
-            return new Other(
-                    peer,
-                    link != null,
-                    link == null ? -1 : context.protocolNanos - link.lastHeard,
-                    session == null ? null : session.match,
-                    role.role() != Role.LEADING || storage == null || isVoter(peer, storage, context),
-                    session != null && session.upToDate,
-                    session != null ? session.diskWaitNanos : role.diskWaitNanosOf(peer));
-        }
-
-        /** A rolled-back directory is not a voting member, even if the log registers it (rule B9). */
-        private static boolean isVoter(PeerId peer, StorageId storage, PeerContext context) {
-            return context.membership().isVoter(peer, storage) && !context.rollbackTracker.isRolledBack(peer, storage);
-        }
-    }
+            long diskWaitNanos) {}
 }

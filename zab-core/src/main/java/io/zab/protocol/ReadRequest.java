@@ -5,7 +5,7 @@ package io.zab.protocol;
  * implementation also holds the read function and its future.
  */
 public interface ReadRequest {
-    /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
+    /** Returns the deadline, on the clock passed to {@code Peer.tick}. */
     long deadlineNanos();
 
     /** The progress of a read, reported when it fails. */

@@ -7,7 +7,7 @@ public interface WriteRequest {
     /** Returns the payload, at position 0. Not called after the request has been settled. */
     ByteBuffer payload();
 
-    /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
+    /** Returns the deadline, on the clock passed to {@code Peer.tick}. */
     long deadlineNanos();
 
     /** The mount that the request is for; 0 is the application's state machine. */

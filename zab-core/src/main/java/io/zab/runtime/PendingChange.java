@@ -3,7 +3,7 @@ package io.zab.runtime;
 import io.zab.Members;
 import io.zab.VoterChange;
 import io.zab.concurrent.ZabFuture;
-import io.zab.protocol.Peer;
+import io.zab.protocol.peer.Peer;
 import io.zab.runtime.support.Input;
 
 /** A voter change that this node's application has requested, with its future. */

@@ -15,6 +15,7 @@ import io.zab.message.PeerEntry;
 import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
 import io.zab.message.SnapshotHeader;
+import io.zab.protocol.history.HistoryTest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import io.zab.message.ReadOp;
 import io.zab.message.Recovered;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
+import io.zab.protocol.peer.Peer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -31,37 +32,37 @@ import org.jspecify.annotations.Nullable;
  * A few peers on the caller's thread, with a perfect network and disks that the test can pause. It suits role tests
  * that are run in a debugger. Use the simulator to inject faults.
  */
-final class LocalCluster {
+public final class LocalCluster {
     private static final long MS = 1_000_000;
 
-    final TreeMap<PeerId, Node> nodes = new TreeMap<>();
+    public final TreeMap<PeerId, Node> nodes = new TreeMap<>();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
     private long now = 1;
     private long links;
     private int starts;
-    boolean disksPaused;
-    int roundMillis = 1;
+    public boolean disksPaused;
+    public int roundMillis = 1;
     /** True: messages are lost, but the links stay up. */
-    boolean silent;
+    public boolean silent;
 
-    LocalCluster(int size) {
+    public LocalCluster(int size) {
         this(size, 1);
     }
 
     /** Starts founders 1 to {@code size} at this feature level. */
-    LocalCluster(int size, int level) {
+    public LocalCluster(int size, int level) {
         SortedSet<PeerId> founders =
                 TestChange.ids(IntStream.rangeClosed(1, size).toArray());
         founders.forEach(id -> start(id.value(), level, founders, new LocalDisk(OnePeer.storage(id.value()))));
     }
 
     /** Starts a node at level 2 with a new directory. It is dial-only unless it lists itself. */
-    Node start(int id, int... listed) {
+    public Node start(int id, int... listed) {
         return start(id, 2, TestChange.ids(listed), new LocalDisk(OnePeer.storage(100_000 + starts)));
     }
 
     /** Starts a node, in place of any with that id, and connects it to all nodes that a transport would. */
-    Node start(int id, int level, SortedSet<PeerId> listed, LocalDisk disk) {
+    public Node start(int id, int level, SortedSet<PeerId> listed, LocalDisk disk) {
         stop(id);
         BootId boot = OnePeer.boot(++starts);
         PeerSettings.Limits limits = PeerSettings.Limits.defaults();
@@ -79,27 +80,27 @@ final class LocalCluster {
         return node;
     }
 
-    Node restart(Node node) {
+    public Node restart(Node node) {
         return start(node.id.value(), node.settings.level(), node.settings.voters(), node.disk);
     }
 
     /** Kills a node, if it runs, and returns it. */
-    Node stop(int id) {
+    public Node stop(int id) {
         if (node(id) != null) {
             isolate(id);
         }
         return nodes.remove(PeerId.of(id));
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
-    Node node(int id) {
+    public Node node(int id) {
         return nodes.get(PeerId.of(id));
     }
 
-    void connect(PeerId a, PeerId b) {
+    public void connect(PeerId a, PeerId b) {
         long link = ++links;
         node(a.value()).linked.put(b, link);
         node(b.value()).linked.put(a, link);
@@ -107,7 +108,7 @@ final class LocalCluster {
         node(b.value()).linkUp(node(a.value()), link);
     }
 
-    void disconnect(PeerId a, PeerId b) {
+    public void disconnect(PeerId a, PeerId b) {
         Long link = node(a.value()).linked.remove(b);
         if (link != null) {
             node(b.value()).linked.remove(a);
@@ -116,7 +117,7 @@ final class LocalCluster {
         }
     }
 
-    void isolate(int id) {
+    public void isolate(int id) {
         nodes.keySet().forEach(other -> {
             if (other.value() != id) {
                 disconnect(PeerId.of(id), other);
@@ -125,7 +126,7 @@ final class LocalCluster {
     }
 
     /** Runs rounds until {@code condition} holds. */
-    void runUntil(BooleanSupplier condition) {
+    public void runUntil(BooleanSupplier condition) {
         for (int round = 0; round < 20_000; round++) {
             if (condition.getAsBoolean()) {
                 return;
@@ -135,7 +136,7 @@ final class LocalCluster {
         throw new AssertionError("not reached; " + nodes.values());
     }
 
-    void runRounds(int count) {
+    public void runRounds(int count) {
         for (int i = 0; i < count; i++) {
             round();
         }
@@ -151,8 +152,7 @@ final class LocalCluster {
         nodes.values().forEach(node -> node.peer.endOfInput());
     }
 
-    @Nullable
-    Node leader() {
+    public @Nullable Node leader() {
         return nodes.values().stream()
                 .filter(node -> node.peer.status().role() == Role.LEADING
                         && node.peer.status().established())
@@ -160,16 +160,15 @@ final class LocalCluster {
                 .orElse(null);
     }
 
-    boolean allReady() {
+    public boolean allReady() {
         return nodes.values().stream().allMatch(node -> node.peer.status().ready());
     }
 
-    static final class TextRequest implements WriteRequest {
+    public static final class TextRequest implements WriteRequest {
         final String text;
         final long deadline;
 
-        @Nullable
-        Object result;
+        public @Nullable Object result;
 
         TextRequest(String text, long deadline) {
             this.text = text;
@@ -188,18 +187,18 @@ final class LocalCluster {
     }
 
     /** One peer with an in-memory log and an application that records what it applies. */
-    final class Node implements Effects, Applier.Sink {
-        final PeerId id;
+    public final class Node implements Effects, Applier.Sink {
+        public final PeerId id;
         final Opening opening;
-        final Peer peer;
+        public final Peer peer;
         final Applier applier;
-        final TreeMap<PeerId, Long> linked = new TreeMap<>();
+        public final TreeMap<PeerId, Long> linked = new TreeMap<>();
         final PeerSettings settings;
-        final LocalDisk disk;
-        final List<ReadRequest> reads = new ArrayList<>();
-        final List<String> state = new ArrayList<>();
-        final List<Reason> reasons = new ArrayList<>();
-        final List<String> transferred = new ArrayList<>();
+        public final LocalDisk disk;
+        public final List<ReadRequest> reads = new ArrayList<>();
+        public final List<String> state = new ArrayList<>();
+        public final List<Reason> reasons = new ArrayList<>();
+        public final List<String> transferred = new ArrayList<>();
         final TreeMap<Long, TextRequest> requests = new TreeMap<>();
         private final ArrayDeque<Runnable> work = new ArrayDeque<>();
         private long storedThrough;
@@ -208,10 +207,10 @@ final class LocalCluster {
         private long syncingThrough;
         private long syncedAt;
 
-        int periodicMessages;
-        boolean diskPaused;
+        public int periodicMessages;
+        public boolean diskPaused;
         /** The duration of each fsync. It covers the operations that were submitted before it began. */
-        IntSupplier fsyncMillis = () -> 0;
+        public IntSupplier fsyncMillis = () -> 0;
 
         Node(PeerSettings settings, LocalDisk disk) {
             this.id = settings.self();
@@ -229,13 +228,13 @@ final class LocalCluster {
         }
 
         /** Requests a voter change with a deadline of three seconds. */
-        TestChange change(SortedSet<PeerId> added, SortedSet<PeerId> removed, boolean settingsUpdated) {
+        public TestChange change(SortedSet<PeerId> added, SortedSet<PeerId> removed, boolean settingsUpdated) {
             TestChange change = new TestChange(added, removed, settingsUpdated, now + 3000 * MS);
             peer.change(change);
             return change;
         }
 
-        TextRequest propose(String text) {
+        public TextRequest propose(String text) {
             TextRequest request = new TextRequest(text, now + 60_000 * MS);
             peer.submit(request);
             return request;

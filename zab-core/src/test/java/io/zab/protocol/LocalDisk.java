@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The data directory of a {@link LocalCluster} node. It loses nothing, and its snapshots hold only their header. */
-final class LocalDisk {
+public final class LocalDisk {
     final List<Batch> log = new ArrayList<>();
     private final StorageId storage;
     private Promise promise;
@@ -29,13 +29,13 @@ final class LocalDisk {
         this(storage, Promise.NONE, null);
     }
 
-    LocalDisk(StorageId storage, Promise promise, @Nullable SnapshotHeader snapshot) {
+    public LocalDisk(StorageId storage, Promise promise, @Nullable SnapshotHeader snapshot) {
         this.storage = storage;
         this.promise = promise;
         this.snapshot = snapshot;
     }
 
-    LocalDisk copy() {
+    public LocalDisk copy() {
         LocalDisk copy = new LocalDisk(storage, promise, snapshot);
         copy.log.addAll(log);
         return copy;
@@ -82,7 +82,7 @@ final class LocalDisk {
         return new Recovered(storage, promise, snapshot, new HistoryRange(base, ends), entries);
     }
 
-    long count(RecordKind kind) {
+    public long count(RecordKind kind) {
         return log.stream().filter(batch -> batch.kind() == kind).count();
     }
 }

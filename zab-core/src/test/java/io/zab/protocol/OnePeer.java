@@ -28,6 +28,7 @@ import io.zab.message.RequestBlock;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
+import io.zab.protocol.peer.Peer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  * One peer under test. The test supplies the other peers' messages, and the peer's effects are recorded in lists.
  * Nothing is durable until {@link #durable()} is called.
  */
-final class OnePeer implements Effects {
-    static final long MS = 1_000_000;
-    static final PeerSettings.Timings TIMINGS = new PeerSettings.Timings(
+public final class OnePeer implements Effects {
+    public static final long MS = 1_000_000;
+    public static final PeerSettings.Timings TIMINGS = new PeerSettings.Timings(
             Duration.ofMillis(100),
             Duration.ofSeconds(1),
             Duration.ofMillis(900),
@@ -56,33 +57,33 @@ final class OnePeer implements Effects {
             Duration.ofMillis(25),
             Duration.ofSeconds(1),
             Duration.ofMillis(300));
-    static final FormationId CLUSTER_ID = new FormationId(new UUID(9, 9));
+    public static final FormationId CLUSTER_ID = new FormationId(new UUID(9, 9));
 
-    record Sent(int to, Message message) {}
+    public record Sent(int to, Message message) {}
 
     /** A read identified by its name. */
-    record Named(String name, long deadlineNanos) implements ReadRequest {
+    public record Named(String name, long deadlineNanos) implements ReadRequest {
         @Override
         public String toString() {
             return name;
         }
     }
 
-    final Peer peer;
-    final List<Sent> sent = new ArrayList<>();
-    final List<StoreOp> ops = new ArrayList<>();
-    final List<Batch> applied = new ArrayList<>();
-    final List<SnapshotHeader> restores = new ArrayList<>();
-    final TreeMap<Long, ReadOp> reads = new TreeMap<>();
+    public final Peer peer;
+    public final List<Sent> sent = new ArrayList<>();
+    public final List<StoreOp> ops = new ArrayList<>();
+    public final List<Batch> applied = new ArrayList<>();
+    public final List<SnapshotHeader> restores = new ArrayList<>();
+    public final TreeMap<Long, ReadOp> reads = new TreeMap<>();
     private boolean emptyReads;
-    final List<String> settled = new ArrayList<>();
-    final List<String> transferred = new ArrayList<>();
-    final List<String> numbered = new ArrayList<>();
-    final List<String> barriers = new ArrayList<>();
-    final List<Reason> reasons = new ArrayList<>();
-    final List<Dropped> dropped = new ArrayList<>();
-    final List<Integer> disconnected = new ArrayList<>();
-    final List<Mark> marks = new ArrayList<>();
+    public final List<String> settled = new ArrayList<>();
+    public final List<String> transferred = new ArrayList<>();
+    public final List<String> numbered = new ArrayList<>();
+    public final List<String> barriers = new ArrayList<>();
+    public final List<Reason> reasons = new ArrayList<>();
+    public final List<Dropped> dropped = new ArrayList<>();
+    public final List<Integer> disconnected = new ArrayList<>();
+    public final List<Mark> marks = new ArrayList<>();
     private final TreeMap<Integer, Long> links = new TreeMap<>();
     private final int self;
     private final int level;
@@ -92,23 +93,24 @@ final class OnePeer implements Effects {
     private long durable;
     private long linkNumbers;
 
-    OnePeer(int self, int size, Recovered recovered) {
+    public OnePeer(int self, int size, Recovered recovered) {
         this(self, size, recovered, PeerSettings.Limits.defaults());
     }
 
-    OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits) {
+    public OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits) {
         this(self, size, recovered, limits, 1);
     }
 
-    OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level) {
+    public OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level) {
         this(self, size, recovered, limits, level, IdentitySettings.NONE);
     }
 
-    OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level, IdentitySettings identity) {
+    public OnePeer(
+            int self, int size, Recovered recovered, PeerSettings.Limits limits, int level, IdentitySettings identity) {
         this(self, size, recovered, limits, level, identity, DriverSettings.NONE);
     }
 
-    OnePeer(int self, int size, Recovered recovered, int level, DriverSettings driver) {
+    public OnePeer(int self, int size, Recovered recovered, int level, DriverSettings driver) {
         this(self, size, recovered, PeerSettings.Limits.defaults(), level, IdentitySettings.NONE, driver);
     }
 
@@ -134,16 +136,16 @@ final class OnePeer implements Effects {
 
     // ---- values
 
-    static StorageId storage(int id) {
+    public static StorageId storage(int id) {
         return new StorageId(new UUID(7, id));
     }
 
-    static BootId boot(int id) {
+    public static BootId boot(int id) {
         return new BootId(new UUID(8, id));
     }
 
     /** Registers {@link #storage(int)} for voters 1 to {@code size}. */
-    static Configuration configuration(int size) {
+    public static Configuration configuration(int size) {
         TreeMap<PeerId, StorageId> bound = new TreeMap<>();
         for (int i = 1; i <= size; i++) {
             bound.put(PeerId.of(i), storage(i));
@@ -152,7 +154,7 @@ final class OnePeer implements Effects {
     }
 
     /** A directory of a cluster bootstrapped in epoch 1 (epoch record 1:0, seal 1:1), with these epoch ends. */
-    static Recovered formed(int self, int size, Promise promise, String... ends) {
+    public static Recovered formed(int self, int size, Promise promise, String... ends) {
         return new Recovered(
                 storage(self),
                 promise,
@@ -161,15 +163,15 @@ final class OnePeer implements Effects {
                 List.of(new ConfigurationEntry(Zxid.of(1, 0), configuration(size), Zxid.of(1, 1))));
     }
 
-    static Promise promise(long epoch, int leader) {
+    public static Promise promise(long epoch, int leader) {
         return new Promise(epoch, PeerId.of(leader));
     }
 
-    static HistoryRange range(String... ends) {
+    public static HistoryRange range(String... ends) {
         return new HistoryRange(Zxid.NONE, Ends.parse("0:0 " + String.join(" ", ends)));
     }
 
-    static Batch batch(String previous, String first, String... texts) {
+    public static Batch batch(String previous, String first, String... texts) {
         BatchBuilder builder = new BatchBuilder(Zxid.parse(previous), Zxid.parse(first), 0, 0);
         if (texts.length == 0) {
             builder.add(RecordKind.EPOCH, ByteBuffer.allocate(0));
@@ -183,11 +185,11 @@ final class OnePeer implements Effects {
         return builder.build();
     }
 
-    static ByteBuffer bytes(String text) {
+    public static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    Message.Notify notify(
+    public Message.Notify notify(
             int from, PeerState state, String last, @Nullable Integer vote, @Nullable Integer leader, long epoch) {
         return new Message.Notify(
                 state,
@@ -201,7 +203,7 @@ final class OnePeer implements Effects {
     }
 
     /** A notification from a looking non-candidate that hears all peers and reports commit point {@code committed}. */
-    Message.Notify notifyWithCommit(int from, String last, String committed) {
+    public Message.Notify notifyWithCommit(int from, String last, String committed) {
         return new Message.Notify(
                 PeerState.LOOKING,
                 new Credentials(Zxid.parse(last), 0, PeerId.of(from)),
@@ -215,42 +217,42 @@ final class OnePeer implements Effects {
 
     // ---- inputs
 
-    OnePeer linkUp(int id) {
+    public OnePeer linkUp(int id) {
         return linkUp(id, storage(id));
     }
 
     /** Connects a peer whose process started with an empty directory. */
-    OnePeer linkUp(int id, StorageId storage) {
+    public OnePeer linkUp(int id, StorageId storage) {
         return linkUp(id, new Opening(storage, boot(id), Promise.NONE, Zxid.NONE));
     }
 
-    OnePeer linkUp(int id, Opening theirs) {
+    public OnePeer linkUp(int id, Opening theirs) {
         return linkUp(id, theirs, voters);
     }
 
     /** Connects a peer with its own list. It is dial-only unless it lists itself. */
-    OnePeer linkUp(int id, Opening theirs, SortedSet<PeerId> listed) {
+    public OnePeer linkUp(int id, Opening theirs, SortedSet<PeerId> listed) {
         links.put(id, ++linkNumbers);
         peer.linkUp(PeerId.of(id), linkNumbers, theirs, level, listed);
         return this;
     }
 
-    OnePeer requestsPayloadLimit(int id, int bytes) {
+    public OnePeer requestsPayloadLimit(int id, int bytes) {
         peer.payloadLimit().onRequest(PeerId.of(id), links.get(id), bytes);
         return this;
     }
 
-    OnePeer linkDown(int id) {
+    public OnePeer linkDown(int id) {
         peer.linkDown(PeerId.of(id), links.remove(id), "cut");
         return this;
     }
 
-    OnePeer receive(int from, Message message) {
+    public OnePeer receive(int from, Message message) {
         peer.message(PeerId.of(from), links.get(from), message);
         return this;
     }
 
-    OnePeer durable() {
+    public OnePeer durable() {
         if (durable < asked) {
             durable = asked;
             peer.stored(durable);
@@ -258,22 +260,22 @@ final class OnePeer implements Effects {
         return this;
     }
 
-    OnePeer durableThrough(long operation) {
+    public OnePeer durableThrough(long operation) {
         durable = operation;
         peer.stored(operation);
         return this;
     }
 
-    long asked() {
+    public long asked() {
         return asked;
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
     /** Runs one driver round, {@code millis} later. */
-    OnePeer round(long millis) {
+    public OnePeer round(long millis) {
         now += millis * MS;
         while (emptyReads && !reads.isEmpty()) {
             answer(new ReadResult.Batches(List.of()));
@@ -284,7 +286,7 @@ final class OnePeer implements Effects {
     }
 
     /** Runs rounds of 10 ms, in each of which the peers in {@code heard} are heard from. */
-    OnePeer pass(long millis, int... heard) {
+    public OnePeer pass(long millis, int... heard) {
         for (long passed = 0; passed < millis; passed += 10) {
             for (int id : heard) {
                 peer.heard(PeerId.of(id), links.get(id));
@@ -294,37 +296,37 @@ final class OnePeer implements Effects {
         return this;
     }
 
-    OnePeer appliedUpTo(String zxid, @Nullable PeerEntry own) {
+    public OnePeer appliedUpTo(String zxid, @Nullable PeerEntry own) {
         peer.applied(Zxid.parse(zxid), own);
         return this;
     }
 
     /** Makes the disk answer every read at once with no batches. An unanswered read would count as a disk stall. */
-    OnePeer withEmptyReads() {
+    public OnePeer withEmptyReads() {
         emptyReads = true;
         return this;
     }
 
-    OnePeer answer(ReadResult result) {
+    public OnePeer answer(ReadResult result) {
         peer.read(reads.pollFirstEntry().getKey(), result);
         return this;
     }
 
-    LocalCluster.TextRequest propose(String text) {
+    public LocalCluster.TextRequest propose(String text) {
         return propose(text, now + 60_000 * MS);
     }
 
-    LocalCluster.TextRequest propose(String text, long deadline) {
+    public LocalCluster.TextRequest propose(String text, long deadline) {
         LocalCluster.TextRequest request = new LocalCluster.TextRequest(text, deadline);
         peer.submit(request);
         return request;
     }
 
-    ReadRequest barrier(String name) {
+    public ReadRequest barrier(String name) {
         return barrier(name, now + 60_000 * MS);
     }
 
-    ReadRequest barrier(String name, long deadline) {
+    public ReadRequest barrier(String name, long deadline) {
         ReadRequest barrier = new Named(name, deadline);
         peer.barrier(barrier);
         return barrier;
@@ -333,7 +335,7 @@ final class OnePeer implements Effects {
     // ---- entering a role
 
     /** Follows the established {@code leader} and durably accepts {@code epoch}. Returns the session number. */
-    long followingIn(int leader, long epoch) {
+    public long followingIn(int leader, long epoch) {
         linkUp(leader);
         receive(leader, notify(leader, PeerState.LEADING_ESTABLISHED, "0:0", null, leader, epoch));
         long session = only(Message.FollowerInfo.class).session();
@@ -342,7 +344,7 @@ final class OnePeer implements Effects {
     }
 
     /** The {@code FollowerInfo} of a follower in this cluster. */
-    static Message.FollowerInfo info(long session, Promise promise, String last) {
+    public static Message.FollowerInfo info(long session, Promise promise, String last) {
         return new Message.FollowerInfo(session, promise, Zxid.parse(last), CLUSTER_ID, false);
     }
 
@@ -350,7 +352,7 @@ final class OnePeer implements Effects {
      * Leads with a durably accepted epoch. The followers join with the same state as this peer and use their ids as
      * session numbers.
      */
-    OnePeer leading(int... followers) {
+    public OnePeer leading(int... followers) {
         Promise promised = promise(peer.status().promisedEpoch(), self);
         String last = peer.status().last().toString();
         for (int follower : followers) {
@@ -365,7 +367,7 @@ final class OnePeer implements Effects {
     }
 
     /** As {@link #leading}, but established: the followers had the same log and now hold the epoch record. */
-    OnePeer established(HistoryRange range, int... followers) {
+    public OnePeer established(HistoryRange range, int... followers) {
         leading(followers);
         long epoch = peer.status().epoch();
         for (int follower : followers) {
@@ -380,7 +382,7 @@ final class OnePeer implements Effects {
 
     // ---- recorded effects
 
-    <M extends Message> List<M> sent(Class<M> kind) {
+    public <M extends Message> List<M> sent(Class<M> kind) {
         return sent.stream()
                 .map(Sent::message)
                 .filter(kind::isInstance)
@@ -388,7 +390,7 @@ final class OnePeer implements Effects {
                 .toList();
     }
 
-    <M extends Message> List<M> sentTo(int to, Class<M> kind) {
+    public <M extends Message> List<M> sentTo(int to, Class<M> kind) {
         return sent.stream()
                 .filter(s -> s.to() == to)
                 .map(Sent::message)
@@ -397,7 +399,7 @@ final class OnePeer implements Effects {
                 .toList();
     }
 
-    <M extends Message> M only(Class<M> kind) {
+    public <M extends Message> M only(Class<M> kind) {
         List<M> all = sent(kind);
         if (all.size() != 1) {
             throw new AssertionError("expected one " + kind.getSimpleName() + " but found " + all + " in " + sent);
@@ -405,7 +407,7 @@ final class OnePeer implements Effects {
         return all.get(0);
     }
 
-    Role role() {
+    public Role role() {
         return peer.status().role();
     }
 

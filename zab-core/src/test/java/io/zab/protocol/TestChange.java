@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** A voter change that collects its outcomes. */
-record TestChange(
+public record TestChange(
         SortedSet<PeerId> added,
         SortedSet<PeerId> removed,
         boolean settingsUpdated,
@@ -18,7 +18,7 @@ record TestChange(
         this(added, removed, settingsUpdated, deadlineNanos, new ArrayList<>());
     }
 
-    static SortedSet<PeerId> ids(int... values) {
+    public static SortedSet<PeerId> ids(int... values) {
         TreeSet<PeerId> ids = new TreeSet<>();
         for (int value : values) {
             ids.add(PeerId.of(value));
@@ -26,11 +26,11 @@ record TestChange(
         return ids;
     }
 
-    boolean isDone() {
+    public boolean isDone() {
         return !outcomes.isEmpty();
     }
 
-    ChangeOutcome outcome() {
+    public ChangeOutcome outcome() {
         if (outcomes.size() != 1) {
             throw new AssertionError("expected one outcome but found " + outcomes);
         }
@@ -38,7 +38,7 @@ record TestChange(
     }
 
     /** The reason of a change that must have been refused. */
-    String refusal() {
+    public String refusal() {
         if (outcome() instanceof ChangeOutcome.NotApplied refused) {
             return refused.reason();
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node's part in the decisions that the cluster makes on top of its log. It acts only through {@link ControlEffects}.
  *
- * <p>A driver calls it in the rounds of {@link io.zab.protocol.Peer}: first {@link #tick}, then the inputs, then {@link #endOfInput}. It is confined to that thread, except where noted.
+ * <p>A driver calls it in the rounds of {@link io.zab.protocol.peer.Peer}: first {@link #tick}, then the inputs, then {@link #endOfInput}. It is confined to that thread, except where noted.
  */
 public final class Control {
     /** How soon a record that has not been applied is proposed again. */

@@ -2,7 +2,7 @@ package io.zab.runtime.apply;
 
 import io.zab.message.Batch;
 import io.zab.message.RecordKind;
-import io.zab.protocol.Peer;
+import io.zab.protocol.DriverSettings;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -143,6 +143,6 @@ public final class SnapshotPolicy {
         double remainingShare =
                 Math.min(1, (stateBytes + 1.0) / (Math.max(snapshot.bytes, snapshot.reportedBytes) + 1));
         return saving >= Math.max(savingBytesMin, stateBytes / 4)
-                && snapshot.nanos * remainingShare < Peer.FRESH_SNAPSHOT_WAIT_NANOS;
+                && snapshot.nanos * remainingShare < DriverSettings.FRESH_SNAPSHOT_WAIT_NANOS;
     }
 }

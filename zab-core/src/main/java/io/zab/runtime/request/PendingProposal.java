@@ -2,8 +2,8 @@ package io.zab.runtime.request;
 
 import io.zab.Applied;
 import io.zab.Zxid;
-import io.zab.protocol.Peer;
 import io.zab.protocol.WriteRequest;
+import io.zab.protocol.peer.Peer;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Nanos;
 import io.zab.runtime.support.NodeMetrics;

@@ -2,8 +2,8 @@ package io.zab.runtime.request;
 
 import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
-import io.zab.protocol.Peer;
 import io.zab.protocol.TransferRequest;
+import io.zab.protocol.peer.Peer;
 import io.zab.runtime.support.Input;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.zab.runtime.support;
 
-import io.zab.protocol.Peer;
+import io.zab.protocol.peer.Peer;
 
 /** An input for the protocol, queued in its mailbox. */
 public interface Input {

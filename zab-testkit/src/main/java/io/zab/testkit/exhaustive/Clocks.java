@@ -1,6 +1,6 @@
 package io.zab.testkit.exhaustive;
 
-import io.zab.protocol.Peer;
+import io.zab.protocol.peer.Peer;
 import java.lang.reflect.Field;
 
 /** Moves a peer's protocol time from 0 to a range in which {@link Fingerprint} can recognize timestamps. */

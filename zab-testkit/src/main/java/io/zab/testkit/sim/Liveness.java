@@ -1,7 +1,7 @@
 package io.zab.testkit.sim;
 
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Mark;
-import io.zab.protocol.Peer;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
@@ -176,7 +176,7 @@ final class Liveness {
             }
             // If the snapshot has failed, an empty peer waits for the full time.
             boolean awaited = simulation.coverage().count(Mark.FRESH_SNAPSHOT_AWAITED) > 0;
-            if (simulation.now() > end + (awaited ? Peer.FRESH_SNAPSHOT_WAIT_NANOS : 0)) {
+            if (simulation.now() > end + (awaited ? DriverSettings.FRESH_SNAPSHOT_WAIT_NANOS : 0)) {
                 throw missedGoal(begun);
             }
         }

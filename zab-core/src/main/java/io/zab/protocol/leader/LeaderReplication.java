@@ -1,0 +1,214 @@
+package io.zab.protocol.leader;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.SyncPlan;
+import io.zab.protocol.state.ApplyHealth;
+import io.zab.protocol.state.PeerContext;
+import io.zab.protocol.sync.HistorySender;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
+final class LeaderReplication {
+    private final PeerContext context;
+    private final Followers followers;
+    private final ObserverSnapshots observerSnapshots;
+
+    /** The peers that were refused a snapshot (rule C7), with the reason. */
+    private final TreeMap<PeerId, String> withheld = new TreeMap<>();
+
+    private final FreshSnapshots freshSnapshots;
+    private final VoterWindows windows;
+    private long heartbeatAt;
+    private long heartbeats;
+    private boolean heartbeatRequested;
+
+    LeaderReplication(PeerContext context, Followers followers) {
+        this.context = context;
+        this.followers = followers;
+        observerSnapshots = new ObserverSnapshots(context, followers);
+        freshSnapshots = new FreshSnapshots(context, followers);
+        windows = new VoterWindows(context, followers);
+        heartbeatAt = context.protocolNanos();
+    }
+
+    /** Starts synchronising a follower. Records appended from now on follow without a gap (ZOOKEEPER-1319). */
+    void synchronise(FollowerProgress follower, long epoch) {
+        Message.AckEpoch ack = follower.ackEpoch;
+        if (ack == null || follower == followers.own()) {
+            return;
+        }
+        if (!windows.delays(follower) && !freshSnapshots.delays(follower, ack.range())) {
+            admit(follower, epoch);
+        }
+    }
+
+    private void admit(FollowerProgress follower, long epoch) {
+        Message.AckEpoch ack = Objects.requireNonNull(follower.ackEpoch);
+        if (followers.isObserver(follower)
+                && context.planFor(ack.range(), ack.commits(), epoch) instanceof SyncPlan.Snap) {
+            observerSnapshots.add(follower);
+        } else {
+            startSender(follower, epoch);
+        }
+    }
+
+    private void startSender(FollowerProgress follower, long epoch) {
+        Message.AckEpoch ack = Objects.requireNonNull(follower.ackEpoch);
+        HistorySender sender =
+                new HistorySender(context, follower.peer, follower.session, epoch, () -> follower.credit);
+        sender.withholdSnapshotWhile(() -> context.applyHealth.rowsDiffer()
+                && followers.all().stream().anyMatch(other -> other != follower && isHealthySource(other)));
+        String refusal = sender.withheldReason(ack.range(), ack.commits());
+        if (refusal != null) {
+            if (!followers.isObserver(follower)) {
+                withheld.put(follower.peer, refusal);
+            }
+            followers.endWithoutSnapshot(follower, refusal);
+            return;
+        }
+        sender.setObserver(followers.isObserver(follower));
+        follower.sender = sender;
+        String conflict = sender.start(ack.range(), ack.commits());
+        if (conflict != null) {
+            followers.end(
+                    follower, Message.Rejection.FOREIGN_HISTORY, followers.historyConflictReason(follower, conflict));
+        }
+    }
+
+    /** Prevents further attempts to lead if this one has failed for a withheld snapshot, because each would use an epoch. */
+    void suspendCandidacyIfWithheld() {
+        if (context.outOfService() && !withheld.isEmpty() && !followers.areQuorumInDiscovery()) {
+            Set<PeerId> present = new TreeSet<>(followers.peers());
+            present.addAll(withheld.keySet());
+            context.election.suspend(withheld.firstEntry().getValue(), present);
+        }
+    }
+
+    /** The position after which the log must stay readable for the followers. */
+    Zxid retainAfter() {
+        return oldestNeeded(follower -> true);
+    }
+
+    /**
+     * As {@link #retainAfter}, but without observers that have missed two heartbeats. A full cache lengthens the leader's
+     * garbage collections, so a stalled observer would slow commits (rule O4).
+     */
+    Zxid cacheAfter() {
+        long silenceMax = 2 * context.settings.timings().heartbeat().toNanos();
+        return oldestNeeded(follower ->
+                context.protocolNanos() - follower.lastHeard <= silenceMax || !followers.isObserver(follower));
+    }
+
+    private Zxid oldestNeeded(Predicate<FollowerProgress> included) {
+        Zxid from = context.history.last();
+        for (FollowerProgress follower : followers.all()) {
+            if (follower.sender != null && included.test(follower)) {
+                from = Zxid.min(from, follower.sender.retainAfter());
+            }
+        }
+        return from;
+    }
+
+    /**
+     * Makes the next {@link #replicate} send an extra heartbeat and returns its sequence number. Observers, and
+     * followers with too many unanswered heartbeats, are skipped and answer a later one.
+     */
+    long requestHeartbeat() {
+        heartbeatRequested = true;
+        return heartbeats + 1;
+    }
+
+    /** Sends records as the windows allow, the commit point, and a heartbeat if one is due. Called once per round. */
+    void replicate(long epoch, boolean established) {
+        // Extra heartbeats do not delay the periodic ones, which go to every follower.
+        boolean due = context.protocolNanos() - heartbeatAt
+                >= context.settings.timings().heartbeat().toNanos();
+        boolean extra = heartbeatRequested;
+        heartbeatRequested = false;
+        heartbeatAt = due ? context.protocolNanos() : heartbeatAt;
+        heartbeats += extra || due ? 1 : 0;
+        FollowerProgress admitted;
+        while ((admitted = windows.next()) != null) {
+            synchronise(admitted, epoch);
+        }
+        while ((admitted = freshSnapshots.next()) != null) {
+            admit(admitted, epoch);
+        }
+        while ((admitted = observerSnapshots.next()) != null) {
+            startSender(admitted, epoch);
+        }
+        boolean anyFailed = false;
+        windows.resize();
+        for (FollowerProgress follower : followers.all()) {
+            if (follower != followers.own()) {
+                boolean observer = followers.isObserver(follower);
+                replicate(follower, observer, established);
+                boolean beat = extra && !observer;
+                if (due || beat && !follower.isBehindOnHeartbeats(heartbeats)) {
+                    sendHeartbeat(follower, epoch);
+                }
+                if (due && !observer) {
+                    follower.roundTrips.onSent(heartbeats, context.protocolNanos());
+                }
+                anyFailed |= follower.sender != null && follower.sender.failure() != null;
+            }
+        }
+        if (anyFailed) {
+            followers.copy().forEach(this::endIfFailed);
+        }
+    }
+
+    /** Returns the time until the next heartbeat, or 0 while a follower lacks records. */
+    long idleNanos() {
+        for (FollowerProgress follower : followers.all()) {
+            if (follower.match.isBefore(context.history.last())) {
+                return 0;
+            }
+        }
+        return heartbeatAt + context.settings.timings().heartbeat().toNanos() - context.protocolNanos();
+    }
+
+    private void endIfFailed(FollowerProgress follower) {
+        String failure = follower.sender == null ? null : follower.sender.failure();
+        if (failure != null) {
+            followers.end(follower, Message.Rejection.RETRY, failure);
+        }
+    }
+
+    private void sendHeartbeat(FollowerProgress follower, long epoch) {
+        follower.recordHeartbeat(heartbeats);
+        context.send(
+                follower.peer,
+                new Message.Heartbeat(
+                        follower.session,
+                        epoch,
+                        heartbeats,
+                        follower.commitToSend(context.history.committed()),
+                        follower.credit,
+                        context.diskWaitNanos()));
+    }
+
+    private static void replicate(FollowerProgress follower, boolean observer, boolean established) {
+        HistorySender sender = follower.sender;
+        if (sender != null) {
+            sender.setObserver(observer);
+            sender.pump();
+            if (established) {
+                sender.sendCommit();
+            }
+        }
+    }
+
+    private boolean isHealthySource(FollowerProgress follower) {
+        return follower != followers.own()
+                && followers.isVoter(follower)
+                && (follower.sender == null || !follower.sender.isSendingSnapshot())
+                && context.links.applyRank(follower.peer) == ApplyHealth.HEALTHY;
+    }
+}

@@ -1,0 +1,586 @@
+package io.zab.protocol.peer;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
+import io.zab.Zxid;
+import io.zab.message.ClusterClaim;
+import io.zab.message.ConfigurationEntry;
+import io.zab.message.MalformedBatchException;
+import io.zab.message.Message;
+import io.zab.message.Opening;
+import io.zab.message.PeerEntry;
+import io.zab.message.PeerState;
+import io.zab.message.ReadResult;
+import io.zab.message.Recovered;
+import io.zab.message.Sighting;
+import io.zab.protocol.ChangeRequest;
+import io.zab.protocol.DriverSettings;
+import io.zab.protocol.Dropped;
+import io.zab.protocol.Effects;
+import io.zab.protocol.ForeignNode;
+import io.zab.protocol.Invariant;
+import io.zab.protocol.InvariantBrokenException;
+import io.zab.protocol.Mark;
+import io.zab.protocol.PayloadLimit;
+import io.zab.protocol.PeerSettings;
+import io.zab.protocol.PeerStatus;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
+import io.zab.protocol.election.Looking;
+import io.zab.protocol.follower.Following;
+import io.zab.protocol.leader.LeaderChanges;
+import io.zab.protocol.leader.LeaderRollbackCheck;
+import io.zab.protocol.leader.Leading;
+import io.zab.protocol.state.LinkMonitor;
+import io.zab.protocol.state.Links;
+import io.zab.protocol.state.MembersView;
+import io.zab.protocol.state.PeerContext;
+import io.zab.protocol.state.PeerRole;
+import io.zab.protocol.state.Transition;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One ZAB peer as a deterministic state machine: the same inputs always produce the same effects.
+ *
+ * <p>A driver runs the peer in rounds. Each round calls {@link #tick}, delivers the queued inputs and calls
+ * {@link #endOfInput}. Only {@code endOfInput} checks timeouts, so a peer whose messages are already queued is never
+ * considered silent. The driver must run a round whenever there is input, and at least ten times per heartbeat
+ * interval unless {@link #idleNanos} allows a longer sleep.
+ *
+ * <p>Not thread-safe: use it from one thread at a time. {@link InvariantBrokenException} signals a bug in this library,
+ * not bad input from another peer. After it is thrown, only {@link #close} may be called.
+ */
+public final class Peer {
+    private final PeerContext context;
+    private final GracefulShutdown shutdown;
+    private final SnapshotPublisher snapshots;
+    private final LinkMonitor linkMonitor;
+    private final IdleDetector idleDetector;
+    /** The state of the data directory when this process started. */
+    private final Opening stateAtStart;
+
+    private final @Nullable OrphanCheck orphanCheck;
+    private final @Nullable LogRetention retention;
+    private PeerRole role;
+    private long idleNanos;
+    private boolean started;
+    private boolean ready;
+    private boolean hasServed;
+    private boolean left;
+
+    /**
+     * Creates a stopped peer.
+     *
+     * @param recovered the state recovered from the data directory
+     * @param effects the receiver of the peer's outputs
+     * @param random used only for jitter and for the cluster identity
+     */
+    public Peer(
+            PeerSettings settings,
+            DriverSettings driver,
+            Recovered recovered,
+            Effects effects,
+            RandomGenerator random) {
+        context = new PeerContext(settings, driver, recovered, effects, random);
+        orphanCheck = driver.stopsIfOrphaned() ? new OrphanCheck(context) : null;
+        retention = driver.database() == null ? null : new LogRetention(context, driver.database());
+        this.shutdown = new GracefulShutdown(context);
+        linkMonitor = new LinkMonitor(context);
+        idleDetector = new IdleDetector(context);
+        role = new Stopped(context);
+        stateAtStart = Opening.of(recovered, settings.boot());
+        snapshots = new SnapshotPublisher(
+                context,
+                recovered.snapshot() == null ? null : recovered.snapshot().zxid(),
+                this::retainAfter);
+    }
+
+    private Zxid retainAfter() {
+        return retention == null ? role.retainAfter() : Zxid.min(role.retainAfter(), retention.retainAfter());
+    }
+
+    /** Starts the peer. Call this once, before any other input. */
+    public void start(long nowNanos) {
+        Invariant.check(!started, "started twice");
+        started = true;
+        context.startClock(nowNanos);
+        context.feed.begin();
+        become(Transition.look(Reason.STARTUP, ""));
+    }
+
+    /**
+     * Sets the time at the start of a round.
+     *
+     * @param nowNanos a monotonic clock
+     * @param wallMillis the wall clock, used for the timestamps that state machines see
+     */
+    public void tick(long nowNanos, long wallMillis) {
+        context.tick(nowNanos, wallMillis);
+    }
+
+    /** Ends a round: checks timeouts, and batches and sends queued work. */
+    public void endOfInput() {
+        context.delayRequests(0, 0);
+        context.submissions.expireDeadlines();
+        left = shutdown.advance(role);
+        context.barriers.expireDeadlines();
+        if (role.role() != Role.STOPPED && context.catchUp.update()) {
+            context.notifier.sendToAll(role);
+        }
+        step(role.endOfInput());
+        context.transferWaiters.completeFinished(role);
+        if (role.role() != Role.STOPPED) {
+            if (retention != null) {
+                retention.afterRound(role);
+            }
+            snapshots.publishDurable();
+        }
+        context.feed.pump();
+        context.history.trimCache(Zxid.min(context.feed.cursor(), role.cacheAfter()));
+        for (Links.Link link : linkMonitor.ping(role)) {
+            linkDown(link.peer, link.number, linkMonitor.disconnect(link));
+        }
+        reportReady();
+        if (context.submissions.superseded() && role.role() != Role.STOPPED) {
+            close(Reason.SUPERSEDED);
+        }
+        String contradiction = context.settingsConflict();
+        if (contradiction != null && role.role() != Role.STOPPED) {
+            close(Reason.CONFIGURATION_REFUSED, contradiction);
+        }
+        String orphaned = orphanCheck == null ? null : orphanCheck.afterRound(role.role());
+        if (orphaned != null) {
+            close(Reason.CLUSTER_REPLACED, orphaned);
+        }
+        idleNanos =
+                Math.min(idleDetector.afterRound(role, ready && !shutdown.hasBegun()), linkMonitor.nanosUntilPing());
+    }
+
+    /**
+     * Returns how long after the start of the last round the next one is due if no input arrives, or 0 if this peer
+     * needs its regular rounds. It is at most one heartbeat interval.
+     */
+    public long idleNanos() {
+        return idleNanos;
+    }
+
+    private void reportReady() {
+        boolean now = context.submissions.open();
+        if (now && !ready) {
+            context.reportStep(FailoverStep.Kind.READY, role.leader(), role.epoch(), context.feed.applied(), "");
+        }
+        ready = now;
+        // From this point on, other peers rely on this peer's acknowledgements.
+        hasServed |= isServing();
+    }
+
+    /** Reports a new link at feature level 1, where both peers list the same voters. */
+    public void linkUp(PeerId peer, long link, Opening theirs) {
+        linkUp(peer, link, theirs, 1, context.settings.voters());
+    }
+
+    /**
+     * Reports a new link. Any earlier link to the same peer must already have been reported as down.
+     *
+     * @param theirs the remote process and the state of its data directory at startup
+     * @param level the lower of the two peers' feature levels
+     * @param listed the peers in the remote process's settings; it is dial-only if it is not among them
+     */
+    public void linkUp(PeerId peer, long link, Opening theirs, int level, SortedSet<PeerId> listed) {
+        if (level == 1 && !context.settings.voters().contains(peer) || peer.equals(context.self)) {
+            return;
+        }
+        Links.Link former = context.links.to(peer);
+        if (former != null) {
+            linkDown(peer, former.number, "replaced by another link");
+        }
+        Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.protocolNanos());
+        context.links.add(added);
+        context.bootstrapGuard.onLinkUp(peer, theirs.storage());
+        if (added.listens) {
+            checkForRollback(peer, theirs);
+        }
+        context.notifier.sendNow(added, role);
+        step(role.linkUp(peer));
+    }
+
+    private void checkForRollback(PeerId peer, Opening theirs) {
+        context.rollbackTracker.checkOnConnect(peer, theirs);
+        Sighting forgotten = context.rollbackTracker.rollbackEvidence(peer, theirs);
+        if (forgotten != null) {
+            String reason =
+                    LeaderRollbackCheck.describe(forgotten, theirs.promise().epoch(), theirs.last());
+            context.send(peer, new Message.Forgotten(forgotten, reason));
+        }
+    }
+
+    /** Reports a node of another cluster with the same name. The transport repeats this while the node runs. */
+    public void foreignNode(ForeignNode node) {
+        context.bootstrapGuard.onForeignNode(node);
+        if (orphanCheck != null) {
+            orphanCheck.onForeignNode(node);
+        }
+        if (context.soleVoterGuard.onForeignNode(node, isServing()) && role instanceof Leading) {
+            step(Transition.look(Reason.SECOND_CLUSTER, String.valueOf(context.soleVoterGuard.obstacle())));
+        }
+    }
+
+    /** Returns what the transport reports to such nodes. */
+    public ClusterClaim claim() {
+        return context.soleVoterGuard.claim(isServing());
+    }
+
+    private boolean isServing() {
+        return role.state() == PeerState.LEADING_ESTABLISHED
+                || role instanceof Following following && following.upToDate();
+    }
+
+    /** Returns the part of this peer that agrees on the payload limit. */
+    public PayloadLimit payloadLimit() {
+        return context.payloadLimit;
+    }
+
+    /** Returns how long after the start of the last round the next one is due for waiting requests, or 0. */
+    public long groupDelayNanos() {
+        return context.groupDelayNanos();
+    }
+
+    /** Returns how many more proposals would wait too, while {@link #groupDelayNanos} is positive. */
+    public int groupVacancies() {
+        return context.groupVacancies();
+    }
+
+    /** Returns whether a new linearizable read would wait for the reply to an earlier request. */
+    public boolean awaitsReadIndex() {
+        return context.barriers.isAsking();
+    }
+
+    /** Makes this peer leave a silent leader after this time, if that is below the follower timeout. */
+    public void limitLeaderSilence(long nanos) {
+        context.limitLeaderSilence(nanos);
+    }
+
+    /** Reports that a link is down. */
+    public void linkDown(PeerId peer, long link, String detail) {
+        if (context.links.remove(peer, link)) {
+            step(role.linkDown(peer, detail));
+            context.rollbackTracker.onDisconnected(peer);
+        }
+    }
+
+    /** Reports that bytes arrived over a link. */
+    public void heard(PeerId peer, long link) {
+        Links.Link current = context.links.to(peer);
+        if (current != null && current.number == link) {
+            current.onHeard(context.protocolNanos());
+        }
+    }
+
+    /** Delivers a message that arrived over a link. */
+    public void message(PeerId from, long link, Message message) {
+        Links.Link current = context.links.to(from);
+        if (current == null || current.number != link) {
+            context.effects.dropped(from, message, Dropped.STALE_LINK);
+            return;
+        }
+        current.onHeard(context.protocolNanos());
+        if (message instanceof Message.LinkPing ping) {
+            current.onPing(ping);
+            return;
+        }
+        if (message instanceof Message.Notify notify) {
+            current.onNotify(notify);
+            if (notify.state() == PeerState.LOOKING && role.role() != Role.LOOKING) {
+                context.notifier.send(current, role); // Help the looking peer find the leader.
+            }
+        }
+        if (message instanceof Message.Forgotten forgotten) {
+            step(onForgotten(forgotten));
+            return;
+        }
+        try {
+            step(role.on(from, message));
+        } catch (MalformedBatchException e) {
+            context.effects.disconnect(from, link, String.valueOf(e.getMessage()));
+            linkDown(from, link, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Handles a report that this directory was rolled back (rule B9). The peer stops only if it has not served yet, so
+     * no client has been answered without the lost data. After that, others rely on its new acknowledgements. A report
+     * over a link is then not enough, because it does not show whether the reporter could follow this history (see
+     * {@code Discovery.onAckEpoch}).
+     */
+    private Transition onForgotten(Message.Forgotten forgotten) {
+        Sighting seen = forgotten.seen();
+        boolean older = seen.isOf(context.self, stateAtStart.storage())
+                && seen.exceeds(stateAtStart.promise().epoch(), stateAtStart.last());
+        if (!older || hasServed || role.role() == Role.STOPPED) {
+            return Transition.STAY;
+        }
+        context.effects.mark(Mark.OWN_ROLLBACK_REPORTED);
+        return Transition.rolledBack(context, forgotten.why());
+    }
+
+    /** Submits an application request. A peer's requests are applied in the order of these calls. */
+    public void submit(WriteRequest request) {
+        context.submissions.submit(request);
+    }
+
+    /** Requests a leadership transfer. {@link Effects#transferred} reports the result exactly once. */
+    public void transfer(TransferRequest transfer) {
+        if (role instanceof Leading leading && leading.established()) {
+            leading.transfer(transfer);
+            return;
+        }
+        PeerId leader = role.leader();
+        boolean other = leader != null && !leader.equals(context.self);
+        context.effects.transferred(
+                transfer,
+                "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
+    }
+
+    /** Returns how long a transfer may take: catching up, draining, and establishing the target. */
+    public long transferNanosMax() {
+        PeerSettings.Timings timings = context.settings.timings();
+        return 3 * timings.handOver().toNanos() + timings.followerTimeout().toNanos();
+    }
+
+    /** Begins a leadership transfer if this peer leads and a candidate is no less healthy. Returns the target, or null. */
+    @Nullable
+    PeerId giveWayToOneOf(List<PeerId> candidates, String detail) {
+        return role instanceof Leading leading ? leading.giveWayToOneOf(candidates, detail) : null;
+    }
+
+    /** Requests a change of the voters. {@link Effects#changed} reports the outcome exactly once. */
+    public void change(ChangeRequest request) {
+        LeaderChanges.route(context, role, request);
+    }
+
+    /**
+     * Starts a graceful shutdown: the peer finishes its submitted requests and, if it leads, transfers leadership. The
+     * caller must submit nothing more. {@link #hasLeft} returns true within one second.
+     */
+    public void leave() {
+        shutdown.begin();
+    }
+
+    /** Returns whether the graceful shutdown has finished, so that {@link #close} may be called. */
+    public boolean hasLeft() {
+        return left;
+    }
+
+    /**
+     * Starts a linearizable read, which sees every write acknowledged by any node before this call. It ends with
+     * {@link Effects#barrierReached} or {@link Effects#barrierFailed}.
+     */
+    public void barrier(ReadRequest barrier) {
+        context.barriers.add(barrier);
+    }
+
+    /** Starts a read that needs the state at {@code point} or later. It ends like {@link #barrier}. */
+    public void barrierAt(ReadRequest barrier, Zxid point) {
+        context.barriers.add(barrier, point);
+    }
+
+    /** Reports that the application has run these reads, or skipped them because they had failed. */
+    public void barriersDone(Collection<? extends ReadRequest> barriers) {
+        context.barriers.onDone(barriers);
+    }
+
+    /** Reports that all log operations up to {@code number} are durable. */
+    public void stored(long number) {
+        context.election.recordDiskWait(context.diskWaitNanos());
+        context.history.onStored(number, context.protocolNanos());
+        context.feed.onStored(number);
+        context.gate.releaseThrough(number);
+        step(role.stored());
+    }
+
+    /** Delivers the result of {@link Effects#read}. */
+    public void read(long id, ReadResult result) {
+        context.logReads.complete(id, result);
+    }
+
+    /**
+     * Reports that the application has applied all records up to {@code zxid}.
+     *
+     * @param own this peer's entry in the replicated peer table at that point, or null if it has none
+     */
+    public void applied(Zxid zxid, @Nullable PeerEntry own) {
+        if (context.feed.applied(zxid)) {
+            context.setOwnEntry(own);
+            context.submissions.onApplied(zxid, own);
+        }
+    }
+
+    /** Returns whether the next {@link #applied} is urgent. Otherwise the driver may delay it until the next round. */
+    public boolean isWaitingForApply() {
+        return !ready || context.feed.isBehind() || context.feed.isRestoring() || shutdown.hasBegun();
+    }
+
+    /**
+     * Reports for how long the application's current call has been running; 0 if it is idle or making progress. A
+     * driver that reports a stall must keep reporting, at least once per heartbeat interval.
+     */
+    public void applyStalled(long nanos) {
+        if (context.applyHealth.report(nanos) && role.role() != Role.STOPPED) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
+    /** Reports why this node cannot write a full copy of its database, or null if it can (rule D9). */
+    public void exportBlocked(@Nullable String problem) {
+        if (context.applyHealth.reportExport(problem) && role.role() != Role.STOPPED) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
+    /** Reports whether the rows of this node's database differ from those of a majority (rule C12). */
+    public void setRowsDiffer(boolean differ) {
+        if (context.applyHealth.reportRows(differ) && role.role() != Role.STOPPED) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
+    /** Reports whether the application's state is considered wrong. The peer then sends its log, but no snapshot (rule C7). */
+    public void setOutOfService(boolean outOfService) {
+        context.setOutOfService(outOfService);
+    }
+
+    /** Reports that the application has restored the snapshot at {@code zxid}. */
+    public void restored(Zxid zxid, @Nullable PeerEntry own) {
+        if (context.feed.onRestored(zxid)) {
+            snapshots.onInstalled(zxid);
+            context.setOwnEntry(own);
+            context.submissions.onRestored(zxid, own);
+            context.catchUp.update();
+            context.notifier.sendToAll(role); // The priority has risen.
+        }
+    }
+
+    /**
+     * Reports that a snapshot at {@code zxid} is durable under its temporary name. The peer decides when to publish it.
+     */
+    public void snapshotWritten(Zxid zxid) {
+        if (role.role() != Role.STOPPED) {
+            snapshots.onWritten(zxid);
+        }
+    }
+
+    /** Stops the peer and completes all remaining requests. No method may be called afterwards. */
+    public void close(Reason reason) {
+        close(reason, "");
+    }
+
+    private void close(Reason reason, String detail) {
+        ready = false;
+        if (role.role() != Role.STOPPED) {
+            become(new Stopped(context), reason, detail);
+        }
+        context.settleAll(); // Also covers requests submitted before the start or after the stop.
+    }
+
+    /** Test only: makes this peer lead regardless of votes, to show that safety does not depend on the election. */
+    public void declareCandidate() {
+        become(Looking.declaring(context, context.self), Reason.DECLARED_BY_TEST, "");
+    }
+
+    /** Test only: makes this peer follow {@code leader} regardless of that peer's state. */
+    public void declareFollower(PeerId leader) {
+        become(Looking.declaring(context, leader), Reason.DECLARED_BY_TEST, "");
+    }
+
+    /** Test only: returns this peer's configurations, oldest first. */
+    public List<ConfigurationEntry> configurations() {
+        return List.copyOf(context.history.configurations());
+    }
+
+    private void step(Transition next) {
+        become(next);
+        // Deliver the messages to self that the durable gate has released.
+        Message message;
+        while ((message = context.pollToSelf()) != null) {
+            become(role.on(context.self, message));
+        }
+    }
+
+    private void become(Transition next) {
+        if (next.role() == null) {
+            return;
+        }
+        PeerRole successor = switch (next.role()) {
+            case LOOKING ->
+                next.leader() == null ? new Looking(context) : Looking.awaitingSuccessor(context, next.leader());
+            case FOLLOWING -> new Following(context, Objects.requireNonNull(next.leader()));
+            case LEADING -> new Leading(context, next.reason() == Reason.HANDED_OVER);
+            default -> new Stopped(context);
+        };
+        become(successor, next.reason(), next.detail());
+    }
+
+    private void become(PeerRole successor, Reason reason, String detail) {
+        PeerRole former = role;
+        PeerId leader = successor.leader() == null ? former.leader() : successor.leader();
+        long epoch = Math.max(former.epoch(), successor.epoch());
+        shutdown.onRoleEnd(former);
+        // End the previous role's sessions first, so that none of its messages can still be sent (rules G1, G6).
+        former.leave();
+        context.dropUnsent();
+        role = successor;
+        context.effects.roleChanged(
+                former.role(), successor.role(), reason, leader, epoch, context.history.last(), detail);
+        successor.enter();
+        if (successor.role() != Role.LOOKING) {
+            context.notifier.sendToAll(successor);
+        }
+    }
+
+    /** Repeats this peer's notification, so that the other followers learn how far its log is durable. */
+    public void announce() {
+        if (role.role() == Role.FOLLOWING) {
+            context.notifier.sendToAll(role);
+        }
+    }
+
+    /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
+    public Map<PeerId, Zxid> storedByOthers() {
+        return Replicas.stored(context, role);
+    }
+
+    /** Returns the state of the connected observers. Only a leader knows their progress. */
+    public List<PeerStatus.Other> observers() {
+        return StatusBuilder.others(MembersView.of(context).observers(), context, role);
+    }
+
+    /** Returns the connected peers whose state machines are stalled, restoring or out of service. */
+    public List<PeerId> blockedPeers() {
+        return Replicas.blocked(context);
+    }
+
+    /** Returns the peers that each connected peer last reported hearing. */
+    public Map<PeerId, Set<PeerId>> heardByOthers() {
+        return Replicas.heard(context);
+    }
+
+    /** Returns the progress of each snapshot that this peer is sending. */
+    public List<String> describeTransfers() {
+        return role.describeTransfers();
+    }
+
+    /** Returns an immutable view of the peer's current state. */
+    public PeerStatus status() {
+        return StatusBuilder.status(context, role, ready);
+    }
+}

@@ -1,0 +1,56 @@
+package io.zab.protocol.state;
+
+import io.zab.message.Message;
+import io.zab.protocol.Mark;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Pings every link once per heartbeat interval and finds the links that have gone silent. */
+public final class LinkMonitor {
+    private final PeerContext context;
+    private long pingAt;
+
+    public LinkMonitor(PeerContext context) {
+        this.context = context;
+    }
+
+    /** The silence after which a link is closed. A half-open connection would otherwise stay silent forever. */
+    private long silenceMaxNanos() {
+        return 2 * context.settings.timings().followerTimeout().toNanos();
+    }
+
+    /** Sends the pings and deferred notifications if they are due, and returns the links to close. Called once per round. */
+    public List<Links.Link> ping(PeerRole role) {
+        if (context.protocolNanos() - pingAt < 0) {
+            return List.of();
+        }
+        pingAt =
+                context.protocolNanos() + context.settings.timings().heartbeat().toNanos();
+        List<Links.Link> silent = new ArrayList<>();
+        for (Links.Link link : context.links.all()) {
+            context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.protocolNanos())));
+            if (link.notificationDeferred) {
+                context.notifier.sendNow(link, role);
+            }
+            if (context.protocolNanos() - link.lastHeard() > silenceMaxNanos() || link.closeReason() != null) {
+                silent.add(link);
+            }
+        }
+        return silent;
+    }
+
+    public long nanosUntilPing() {
+        return context.links.all().isEmpty() ? Long.MAX_VALUE : pingAt - context.protocolNanos();
+    }
+
+    /** Closes a link that {@link #ping} has returned, and returns the reason. */
+    public String disconnect(Links.Link link) {
+        if (link.closeReason() != null) {
+            context.effects.disconnect(link.peer, link.number, link.closeReason());
+            return link.closeReason();
+        }
+        context.effects.mark(Mark.SILENT_LINK_BROKEN);
+        context.effects.disconnect(link.peer, link.number, "silent for " + silenceMaxNanos() / 1_000_000 + " ms");
+        return "silent";
+    }
+}

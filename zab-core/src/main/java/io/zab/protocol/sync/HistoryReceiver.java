@@ -1,0 +1,131 @@
+package io.zab.protocol.sync;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.Message;
+import io.zab.message.SnapshotHeader;
+import io.zab.message.StoreOp;
+import io.zab.message.SyncPlan;
+import io.zab.protocol.Mark;
+import io.zab.protocol.history.History;
+import io.zab.protocol.state.PeerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the history that a {@link HistorySender} sends, at a follower or at an adopting leader. Each handler returns
+ * a description of the protocol violation, or null.
+ */
+public final class HistoryReceiver {
+    private final PeerContext context;
+    private final PeerId from;
+    private final long session;
+    private final long epoch;
+    private boolean planned;
+    private @Nullable SnapshotHeader snapshot;
+    private long snapshotOffset;
+    private long records;
+
+    public HistoryReceiver(PeerContext context, PeerId from, long session, long epoch) {
+        this.context = context;
+        this.from = from;
+        this.session = session;
+        this.epoch = epoch;
+    }
+
+    /** Whether the sync plan is complete, so that this log is a prefix of the sender's. */
+    public boolean isSynchronised() {
+        return planned && snapshot == null;
+    }
+
+    /** Returns what has arrived as an addition to a reason, or an empty string. The sender reports no total. */
+    public String describeProgress() {
+        if (snapshot != null) {
+            return "; receiving snapshot " + snapshot.zxid() + ": " + (snapshotOffset >> 20) + " MiB so far";
+        }
+        return records == 0 ? "" : "; receiving the log: " + records + " records so far";
+    }
+
+    public @Nullable String onSync(Message.Sync sync) {
+        if (planned) {
+            return "a second sync plan in one session"; // It would be based on an outdated log end.
+        }
+        planned = true;
+        History history = context.history;
+        if (sync.plan() instanceof SyncPlan.Diff diff) {
+            if (!diff.after().equals(history.last())) {
+                return "a DIFF from " + diff.after() + " to a log that ends at " + history.last();
+            }
+            if (history.last().epoch() == epoch) {
+                context.effects.mark(Mark.CAME_BACK_WITH_THE_EPOCH_RECORD);
+            }
+            acknowledge();
+            return null;
+        }
+        if (sync.plan() instanceof SyncPlan.Trunc trunc) {
+            if (!history.holds(trunc.to())) {
+                return "a TRUNC to " + trunc.to() + ", which is not in the log";
+            }
+            // Truncating below the commit point stops the node instead of losing acknowledged writes (ZOOKEEPER-3526).
+            history.truncate(trunc.to(), context.protocolNanos());
+            acknowledge();
+            return null;
+        }
+        if (sync.plan() instanceof SyncPlan.Snap && sync.snapshot() != null) {
+            if (sync.snapshot().zxid().isBefore(history.committed())) {
+                return "a snapshot at " + sync.snapshot().zxid() + ", but " + history.committed() + " is committed";
+            }
+            if (sync.snapshot().zxid().epoch() > epoch) {
+                return "a snapshot at " + sync.snapshot().zxid() + " in a session of epoch " + epoch;
+            }
+            snapshot = sync.snapshot();
+            return null;
+        }
+        return "an invalid sync plan: " + sync.plan();
+    }
+
+    public @Nullable String onChunk(Message.SnapshotChunk chunk) {
+        if (snapshot == null || !chunk.snapshot().equals(snapshot.zxid()) || chunk.offset() != snapshotOffset) {
+            return "a chunk of snapshot " + chunk.snapshot() + " at offset " + chunk.offset() + "; expected "
+                    + (snapshot == null
+                            ? "no snapshot"
+                            : "snapshot " + snapshot.zxid() + " at offset " + snapshotOffset);
+        }
+        snapshotOffset += chunk.bytes().remaining();
+        context.history.store(
+                new StoreOp.ReceiveChunk(chunk.snapshot(), chunk.offset(), chunk.bytes()), context.protocolNanos());
+        context.sendOnceDurable(from, new Message.ChunkReceived(session, epoch, chunk.snapshot(), snapshotOffset));
+        if (chunk.last()) {
+            context.history.rebase(snapshot, context.protocolNanos());
+            context.feed.install(snapshot, context.history.lastOperation());
+            snapshot = null;
+            acknowledge();
+        }
+        return null;
+    }
+
+    /** Acknowledges the log end. A plan needs this too: a returning follower may already have every record. */
+    private void acknowledge() {
+        context.sendOnceDurable(from, new Message.Ack(session, epoch, context.history.last()));
+    }
+
+    public @Nullable String onBatch(Batch batch) {
+        if (!planned || snapshot != null) {
+            return "records before the sync plan was complete";
+        }
+        Zxid last = context.history.last();
+        if (!batch.previous().equals(last)) {
+            return "records after " + batch.previous() + " to a log that ends at " + last; // ZOOKEEPER-4925
+        }
+        if (batch.epoch() > epoch) {
+            return "records of epoch " + batch.epoch() + " in a session of epoch " + epoch;
+        }
+        if (context.history.contradicts(batch)) {
+            return "records of epoch " + batch.epoch() + " from a different leader process";
+        }
+        records += batch.count();
+        context.history.append(batch, context.protocolNanos());
+        acknowledge();
+        return null;
+    }
+}

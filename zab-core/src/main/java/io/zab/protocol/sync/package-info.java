@@ -1,0 +1,23 @@
+/**
+ * Makes one peer's log equal to another's, and then keeps it so. Start reading at {@code HistoryReceiver.onSync}.
+ *
+ * <p>{@link io.zab.protocol.sync.HistorySender} compares the two histories once per session, and sends a
+ * {@link io.zab.message.SyncPlan}. Raft's leader instead probes backwards until the logs match.
+ *
+ * <ul>
+ *   <li>{@code Diff}: the receiver's log is a prefix of the sender's, and stays.
+ *   <li>{@code Trunc}: the logs diverge, and the receiver truncates its own to the last common zxid.
+ *   <li>{@code Snap}: a snapshot replaces the receiver's state and log.
+ * </ul>
+ *
+ * <p><b>A follower's log is truncated in {@code HistoryReceiver.onSync}</b>, before any record of the session arrives.
+ * {@code History.truncate} stops the node instead of removing a record that it knows to be committed. After the plan, each batch
+ * must continue exactly at the end of the receiver's log.
+ *
+ * <p>Usually the leader sends and a follower receives. When a new leader adopts a follower's newer history, the same two classes
+ * work in the opposite direction.
+ */
+@NullMarked
+package io.zab.protocol.sync;
+
+import org.jspecify.annotations.NullMarked;
