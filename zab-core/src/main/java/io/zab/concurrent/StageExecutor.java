@@ -1,10 +1,11 @@
 package io.zab.concurrent;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Completes {@link ZabFuture}s, and so runs the application's dependent stages. Application code can block it, so it
@@ -15,7 +16,8 @@ public abstract class StageExecutor implements Executor {
     static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final AtomicLong progress = new AtomicLong();
-    private final ThreadLocal<@Nullable Boolean> onSpareThread = new ThreadLocal<>();
+    // Every request asks for this. A thread-local variable would give each virtual thread a map to look into.
+    private final Set<Thread> spareThreads = ConcurrentHashMap.newKeySet();
     private volatile long stalledAtProgress = -1;
 
     // Guarded by this.
@@ -61,7 +63,7 @@ public abstract class StageExecutor implements Executor {
 
     /** Returns whether the calling thread runs stages in place of this executor. */
     public final boolean isSpareThread() {
-        return onSpareThread.get() != null;
+        return !spareThreads.isEmpty() && spareThreads.contains(Thread.currentThread());
     }
 
     /** Waits until the future's stored completion has been taken, and runs it on this thread if the executor stalls. */
@@ -77,11 +79,11 @@ public abstract class StageExecutor implements Executor {
     }
 
     private void runAsSpare(Runnable completion) {
-        onSpareThread.set(true);
+        spareThreads.add(Thread.currentThread());
         try {
             completion.run();
         } finally {
-            onSpareThread.remove();
+            spareThreads.remove(Thread.currentThread());
         }
     }
 

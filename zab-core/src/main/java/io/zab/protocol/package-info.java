@@ -24,10 +24,10 @@
  * <table>
  *   <caption>Terms for a reader who knows Raft</caption>
  *   <tr><th>Raft<th>Here
- *   <tr><td>term and index<td>zxid: an epoch and a counter
- *   <tr><td>stored term and vote<td>accepted epoch ({@code Promise}); votes are not stored
+ *   <tr><td>term and index<td>zxid: an epoch, and a counter that restarts in each epoch
+ *   <tr><td>stored term and vote<td>the accepted epoch and its leader ({@code Promise}); an election's votes are not stored
  *   <tr><td>a new leader's no-op entry<td>epoch record {@code (e,0)}
- *   <tr><td>non-voter<td>learner or observer
+ *   <tr><td>non-voter<td>learner (a voter whose new directory awaits its promotion), or observer (in no configuration)
  * </table>
  *
  * <p>Comments cite the rules in {@code docs/internals/rules.md} by id, such as B3. {@code architecture.md} there traces a write

@@ -6,6 +6,9 @@
  * to both ways, and changes its vote when a better one appears. A candidate leads once a quorum votes for it. If some connected
  * voter disagrees, the candidate first waits briefly for a better vote.
  *
+ * <p>A candidate is a voting member that is connected both ways to a quorum, and is not backing off. The successor in a
+ * leadership transfer leads without a vote.
+ *
  * <p>Unlike in Raft, a vote is not stored, belongs to no term and promises nothing. The election affects only liveness, and two
  * peers may both win. Safety comes afterwards, in {@code leader.Discovery}: a quorum durably accepts one leader's epoch, and that
  * leader takes the newest history of the quorum.

@@ -8,10 +8,11 @@
  * </ol>
  *
  * <p>A follower takes the commit point from the leader's messages, but only once its log holds the epoch record
- * ({@code updateCommitAndCredit}). If it forms a quorum with the leader, it also commits by itself what both of their disks hold
- * ({@code earlyCommit}).
+ * ({@code updateCommitAndCredit}). If the two are a quorum, as among three voters, the leader may report what its own disk
+ * holds. The follower then commits what both disks hold ({@code earlyCommit}).
  *
- * <p>It returns to the election when the leader is silent, disconnects, rejects it or breaks the protocol.
+ * <p>It returns to the election when the leader is silent, disconnects, steps down, offers an old epoch, rejects it or
+ * breaks the protocol. If the leader rejects its directory as rolled back, the peer stops.
  */
 @NullMarked
 package io.zab.protocol.follower;

@@ -7,6 +7,8 @@
  *
  * <ul>
  *   <li>{@code Membership} derives the voting members from the configurations in the log, and decides every quorum.
+ *       A quorum is all voters during the bootstrap, and then a majority. While a configuration is uncommitted, it needs a
+ *       majority of both the old and the new voters.
  *   <li>{@code DurableGate} holds an acknowledgement back until the writes before it are durable.
  *   <li>{@code PendingLogReads} tracks the disk reads in flight.
  * </ul>

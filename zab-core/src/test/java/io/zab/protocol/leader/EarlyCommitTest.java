@@ -162,6 +162,33 @@ class EarlyCommitTest {
         assertRequestIsNotAnsweredAtOnce(1);
     }
 
+    @Test
+    void requestNeedsARoundIfAConfigurationIsAppendedBeforeItsReply() {
+        lead(3, 1);
+        propose().durable().receive(1, new Message.ReadIndex(1, EPOCH, 1)).round(0);
+        joinAsLearner();
+        peer.receive(2, new Message.Ack(2, EPOCH, START)).round(0);
+
+        peer.receive(1, new Message.Ack(1, EPOCH, FIRST));
+
+        assertThat(peer.peer.status().committed()).isEqualTo(FIRST);
+        assertThat(readPoints()).isEmpty();
+        answerHeartbeat(1);
+        assertThat(readPoints()).containsExactly(FIRST);
+    }
+
+    @Test
+    void requestOfALearnerNeedsARoundAlthoughItIsPromotedBeforeTheReply() {
+        lead(3, 1);
+        joinAsLearner();
+        peer.receive(2, new Message.Ack(2, EPOCH, START)).round(0).durable();
+
+        peer.receive(2, new Message.ReadIndex(2, EPOCH, 1)).receive(1, new Message.Ack(1, EPOCH, FIRST));
+
+        assertThat(peer.peer.status().peers()).allMatch(other -> other.voter());
+        assertThat(readPoints()).isEmpty();
+    }
+
     private void assertRequestIsNotAnsweredAtOnce(int from) {
         peer.receive(from, new Message.ReadIndex(from, EPOCH, 1));
         assertThat(readPoints()).isEmpty();

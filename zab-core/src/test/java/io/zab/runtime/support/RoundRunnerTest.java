@@ -111,6 +111,67 @@ class RoundRunnerTest {
         assertThat(violations).hasValue(0);
     }
 
+    private CompletableFuture<Thread> request(boolean write) {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        mailbox.putWithoutWaking(recordThread(ran));
+        rounds.onRequest(write);
+        return ran;
+    }
+
+    @Test
+    void requestAtARestingNodeRunsOnTheSender() {
+        List<Runnable> tasks = new ArrayList<>();
+        rounds.useSender(tasks::add);
+
+        CompletableFuture<Thread> first = request(true);
+        CompletableFuture<Thread> second = request(false);
+        assertThat(tasks).hasSize(1);
+        tasks.get(0).run();
+
+        assertThat(first).isCompletedWithValue(Thread.currentThread());
+        assertThat(second).isCompletedWithValue(Thread.currentThread());
+    }
+
+    @Test
+    void requestDuringTheSendersRoundIsNotLost() throws Exception {
+        List<Runnable> tasks = new ArrayList<>();
+        rounds.useSender(tasks::add);
+        CompletableFuture<CompletableFuture<Thread>> later = new CompletableFuture<>();
+        mailbox.putWithoutWaking(peer -> later.complete(request(true)));
+        rounds.onRequest(true);
+
+        tasks.get(0).run();
+
+        assertThat(later.get().get()).isSameAs(protocol);
+    }
+
+    @Test
+    void protocolThreadTakesRequestsIfTheSenderThrows() throws Exception {
+        rounds.useSender(task -> {
+            throw new OutOfMemoryError("thrown by a test");
+        });
+
+        assertThat(request(true).get()).isSameAs(protocol);
+        runOneRound();
+        assertThat(request(true).get()).isSameAs(protocol);
+    }
+
+    @Test
+    void onlyTheWriteThatFillsItsGroupWakesAThread() {
+        List<Runnable> tasks = new ArrayList<>();
+        rounds.useSender(tasks::add);
+        rounds.setQuiet(2, true);
+
+        List<CompletableFuture<Thread>> quiet = List.of(request(true), request(false), request(true));
+        assertThat(tasks).isEmpty();
+        CompletableFuture<Thread> last = request(true);
+        assertThat(tasks).hasSize(1);
+        tasks.get(0).run();
+
+        assertThat(quiet).allMatch(CompletableFuture::isDone);
+        assertThat(last).isDone();
+    }
+
     @Test
     void progressReportJoinsTheNextRound() {
         CompletableFuture<Thread> ran = new CompletableFuture<>();

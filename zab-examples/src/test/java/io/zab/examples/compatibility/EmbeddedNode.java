@@ -34,9 +34,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -295,11 +297,12 @@ final class EmbeddedNode {
     /** Drains a backlog with a consumer that may take messages ahead. */
     private static void version6Round(Zab zab, String name) {
         WorkQueue<Long> clicks = zab.queue(name + "-clicks", Codec.longs());
-        long last = 20;
-        LongStream.rangeClosed(1, last).mapToObj(clicks::offer).toList().forEach(CompletableFuture::join);
+        int count = 200;
+        LongStream.range(0, count).mapToObj(clicks::offer).toList().forEach(CompletableFuture::join);
         CompletableFuture<Void> drained = new CompletableFuture<>();
-        var consumer = clicks.consume(1, ConsumerOptions.defaults().prefetch(8), click -> {
-            if (click.value() == last) {
+        Set<Long> seen = ConcurrentHashMap.newKeySet();
+        var consumer = clicks.consume(1, ConsumerOptions.defaults().prefetch(32), click -> {
+            if (seen.add(click.value()) && seen.size() == count) {
                 drained.complete(null);
             }
         });

@@ -102,6 +102,11 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
         replace(OBSERVER, release);
         roundOnEachNode();
 
+        // The version is not active yet, so a voter can go back too.
+        restart(1, release, true);
+        roundOnEachNode();
+        restart(1, CURRENT, false);
+
         replace(OBSERVER, CURRENT);
         await("the end of the upgrade", () -> confirms(OBSERVER, "finish", ""));
         roundOnEachNode();

@@ -128,7 +128,8 @@ public final class ConsumerOptions {
      *
      * <p>A message that was taken ahead may be handled before a more urgent one that was offered later. It counts as ready,
      * but only the consumer's own handlers can cancel or reschedule it. A crash raises its {@link Delivery#attempt()},
-     * even if no handler saw it, but uses up none of its attempts.
+     * even if no handler saw it, but uses up none of its attempts. The messages of one batch share their
+     * {@link Delivery#token()}.
      */
     public ConsumerOptions prefetch(int messages) {
         if (messages < 0) {

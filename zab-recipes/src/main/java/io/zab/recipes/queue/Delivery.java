@@ -23,7 +23,10 @@ public interface Delivery<T> {
     /** Returns the number of this attempt, from 1. */
     int attempt();
 
-    /** Returns the fencing token, which is higher than that of every earlier delivery of this message. */
+    /**
+     * Returns the fencing token, which is higher than that of every earlier delivery of this message. Different messages
+     * may share a token, so use {@link #id} to detect duplicates.
+     */
     long token();
 
     /**

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -31,9 +30,6 @@ class NettyHostsTest {
             "reactor", "io.projectreactor.netty:reactor-netty-http:1.2.11",
             "grpc", "io.grpc:grpc-netty:1.75.0",
             "all", "io.netty:netty-all:" + NETTY));
-
-    /** Maven mixes Netty 4.1 and 4.2 for these, and they have failed with every release. They need netty-bom. */
-    private static final Set<String> NEED_THE_BOM = Set.of();
 
     private static ConsumerProject project;
     private static Path directory;
@@ -58,7 +54,6 @@ class NettyHostsTest {
                 }
             }
         }
-        all.removeIf(application -> NEED_THE_BOM.contains(application.toString()));
         return all;
     }
 

@@ -179,6 +179,31 @@ enum StartState {
                     .allow(Budget.SUBMIT, 1)
                     .allow(Budget.CRASH, 1);
         }
+    },
+    READ_IN_CHANGE(7, 2, "the leader of two voters is asked to add an observer; allows a request and a read") {
+        @Override
+        Cluster cluster() {
+            return new Cluster(SIZE, 2);
+        }
+
+        @Override
+        PathBuilder lead(TransitionSystem world) {
+            PathBuilder path = new PathBuilder(world).settle();
+            return path.take(Choice.Kind.CHANGE, path.leader(), Cluster.bit(3), 0)
+                    .allow(Budget.SUBMIT, 1)
+                    .allow(Budget.READ, 1);
+        }
+    },
+    READ_AFTER_WIPE(7, 2, "a follower restarts with a wiped directory; allows a request and a read") {
+        @Override
+        PathBuilder lead(TransitionSystem world) {
+            return REBINDING
+                    .lead(world)
+                    .allow(Budget.CRASH, 0)
+                    .allow(Budget.BREAK, 0)
+                    .allow(Budget.SUBMIT, 1)
+                    .allow(Budget.READ, 1);
+        }
     };
 
     /** The cluster size. */
