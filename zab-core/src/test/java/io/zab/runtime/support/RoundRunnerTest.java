@@ -148,7 +148,7 @@ class RoundRunnerTest {
     @Test
     void protocolThreadTakesRequestsIfTheSenderThrows() throws Exception {
         rounds.useSender(task -> {
-            throw new OutOfMemoryError("thrown by a test");
+            throw new IllegalStateException("thrown by a test");
         });
 
         assertThat(request(true).get()).isSameAs(protocol);
