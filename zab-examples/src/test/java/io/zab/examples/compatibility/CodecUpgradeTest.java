@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class CodecUpgradeTest {
+    private static final String ADVICE_ADDED_SINCE = ". In Kotlin, a data class is a record if it has @JvmRecord";
+
     private static final int SEEDS = 300;
 
     @TempDir
@@ -90,7 +92,9 @@ class CodecUpgradeTest {
     private static int compare(String type, int seeds) throws ReflectiveOperationException {
         int encoded = 0;
         for (long seed = 0; seed < seeds; seed++) {
-            List<String> transcript = transcript(current, type, seed);
+            List<String> transcript = transcript(current, type, seed).stream()
+                    .map(line -> line.replace(ADVICE_ADDED_SINCE, ""))
+                    .toList();
             assertThat(transcript).as("%s with seed %d", type, seed).isEqualTo(transcript(released, type, seed));
             encoded += transcript.stream().anyMatch(line -> line.startsWith("encode: ")) ? 1 : 0;
         }

@@ -136,7 +136,8 @@ class SqliteUpgradeTest extends ProcessUpgrade {
                 "zab.peers=" + peers,
                 "zab.data-dir=" + dataDir(id),
                 "zab.observer=" + (id == OBSERVER),
-                "zab.hold-upgrades=false",
+                // Without the hold, the recipes' newest version would become active, and no node could go back.
+                "zab.hold-upgrades=" + (version == 1 && id != OBSERVER),
                 "zab.tls.enabled=false",
                 "zab.startup-timeout=" + DEADLINE,
                 "zab.snapshot-every.transactions=100000000",
