@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class CodecUpgradeTest {
-    private static final String ADVICE_ADDED_SINCE = ". In Kotlin, a data class is a record if it has @JvmRecord";
-
     private static final int SEEDS = 300;
 
     @TempDir
@@ -92,13 +90,20 @@ class CodecUpgradeTest {
     private static int compare(String type, int seeds) throws ReflectiveOperationException {
         int encoded = 0;
         for (long seed = 0; seed < seeds; seed++) {
-            List<String> transcript = transcript(current, type, seed).stream()
-                    .map(line -> line.replace(ADVICE_ADDED_SINCE, ""))
-                    .toList();
-            assertThat(transcript).as("%s with seed %d", type, seed).isEqualTo(transcript(released, type, seed));
+            List<String> transcript = withoutAdvice(transcript(current, type, seed));
+            assertThat(transcript)
+                    .as("%s with seed %d", type, seed)
+                    .isEqualTo(withoutAdvice(transcript(released, type, seed)));
             encoded += transcript.stream().anyMatch(line -> line.startsWith("encode: ")) ? 1 : 0;
         }
         return encoded;
+    }
+
+    /** Keeps the exception and the reason for which a type is refused. The advice after that sentence may be reworded. */
+    private static List<String> withoutAdvice(List<String> transcript) {
+        return transcript.stream()
+                .map(line -> line.replaceFirst("^(refused: .*?)\\. [A-Z].*", "$1"))
+                .toList();
     }
 
     @SuppressWarnings("unchecked")
