@@ -11,7 +11,7 @@ import java.util.Comparator;
  * includes the current epoch, because the epoch record is part of the log.
  *
  * @param last the candidate's last durable zxid
- * @param priority the configured priority, 0 by default
+ * @param priority the configured priority, 0 by default; it is lower while the state machine is restoring, stalled or behind
  * @param peer the candidate
  */
 public record Credentials(Zxid last, int priority, PeerId peer) implements Comparable<Credentials> {

@@ -2,7 +2,8 @@
  * Decides what a peer accepts from its leader, and when it leaves that leader. Start reading at {@code Following.on}.
  *
  * <ol>
- *   <li>Discovery: the follower accepts a higher epoch, stores it, and reports its history ({@code onNewEpoch}).
+ *   <li>Discovery: the follower accepts a higher epoch, or the same epoch from the same leader. Once that epoch is durable,
+ *       it reports its history ({@code onNewEpoch}).
  *   <li>Synchronisation: {@code sync.HistoryReceiver} makes its log equal to the leader's. Only that step truncates the log.
  *   <li>Broadcast: it appends records, and acknowledges them once they are durable. It forwards its own writes and reads.
  * </ol>

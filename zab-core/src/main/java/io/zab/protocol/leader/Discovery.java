@@ -32,7 +32,7 @@ final class Discovery {
      * A peer's acceptance of the epoch. The acceptance is durable, so it outlives the session. It is discarded when the
      * peer joins with a different data directory.
      *
-     * @param follower the session that carried the acknowledgement
+     * @param follower the sender of the acknowledgement
      * @param ack the acknowledgement
      * @param unpromised the last session that this directory opened before accepting the epoch, or its first session if
      *     there is none. Rollback checks use it, because later sessions report the new epoch, which hides a rollback

@@ -9,9 +9,9 @@
  * </ol>
  *
  * <p><b>A write commits when a quorum of the voting members holds it durably</b> ({@code Broadcast.tryCommit}). That is
- * usually a majority; {@code history.Membership} has the exceptions. The leader's own
- * disk counts like any other. As in Raft, the leader counts acknowledgements only for records of its own epoch, and older
- * records commit together with the epoch record. A follower that forms a quorum with the leader may learn of the commit first
+ * usually a majority; {@code history.Membership} has the exceptions. The leader's own disk counts like any other. As in Raft,
+ * the leader counts acknowledgements only for records of its own epoch, and older records commit together with the epoch
+ * record ({@code Synchronisation.end}). A follower that forms a quorum with the leader may learn of the commit first
  * ({@code Broadcast.allowEarlyCommit}).
  *
  * <table>

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps an empty peer out of a bootstrap while a cluster may already exist (rules B11.1 to B11.3). */
+/** Decides whether a bootstrap may begin (rule B3.7), and prevents it while a cluster may already exist (B11.1 to B11.3). */
 public final class BootstrapGuard {
     private static final int FOREIGN_MAX = 64;
 

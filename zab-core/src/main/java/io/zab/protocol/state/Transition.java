@@ -28,6 +28,7 @@ public record Transition(@Nullable Role role, @Nullable PeerId leader, Reason re
         return new Transition(Role.LOOKING, successor, reason, detail);
     }
 
+    /** Makes this peer the leader. With {@code HANDED_OVER}, it leads as the successor in a leadership transfer. */
     public static Transition lead(Reason reason, String detail) {
         return new Transition(Role.LEADING, null, reason, detail);
     }
