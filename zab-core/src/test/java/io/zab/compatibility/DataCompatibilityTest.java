@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class DataCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("fixtures")
+    @Tag("integration")
     void clusterKeepsEveryAcknowledgedTransactionAndAcceptsNewOnes(Path fixture) throws Exception {
         unzip(fixture);
         String[] acknowledged =

@@ -16,6 +16,7 @@ import io.zab.testkit.cluster.TestCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.roaringbitmap.RoaringBitmap;
 
 /** State machines whose commands, results and state are objects of protobuf, Jackson and RoaringBitmap. */
+@Tag("integration")
 @Timeout(120)
 class OtherLibrariesTest {
     enum Bug {

@@ -68,6 +68,7 @@ class RecipeDataCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("baselineFixtures")
+    @Tag("integration")
     void everyRecipeKeepsItsStateAndPendingTimersFire(Path fixture) throws IOException {
         unzip(fixture);
         List<String> written = Files.readAllLines(root.resolve(RecipeFixture.STATE));

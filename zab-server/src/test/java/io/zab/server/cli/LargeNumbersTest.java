@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a restore, tokens, revisions and ids exceed 2^53. The routes and the commands must not round them. */
+@Tag("integration")
 @Timeout(240)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class LargeNumbersTest {
