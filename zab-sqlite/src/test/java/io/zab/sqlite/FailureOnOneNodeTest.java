@@ -39,6 +39,7 @@ class FailureOnOneNodeTest {
 
     private final Set<Integer> lackFile = ConcurrentHashMap.newKeySet();
     private final Set<Integer> slow = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> missedFile = new CompletableFuture<>();
     private final CompletableFuture<Void> proceed = new CompletableFuture<>();
     private TestCluster<Mount<Run, String, SqliteStateMachine<Run, String>>> cluster;
 
@@ -59,6 +60,7 @@ class FailureOnOneNodeTest {
                             if (run.sql().equals("refuse")) {
                                 throw new CommandRejectedException("refused");
                             } else if (run.sql().contains("abroad") && lackFile.contains(id)) {
+                                missedFile.complete(null);
                                 throw new UncheckedIOException(new NoSuchFileException("rates.csv"));
                             }
                             return execute(
@@ -124,10 +126,8 @@ class FailureOnOneNodeTest {
             slow.addAll(cluster.others(odd));
             lackFile.add(odd);
             var ann = order(odd, "Ann abroad");
-            cluster.await(() -> cluster.get(odd)
-                    .read(state -> 0, Duration.ofMillis(50))
-                    .handle((result, failure) -> failure != null)
-                    .join());
+            assertThat(missedFile).succeedsWithin(WAIT);
+            assertThat(cluster.get(odd).read(state -> 0, Duration.ofMillis(50))).failsWithin(WAIT);
             CompletableFuture<Void> queried = new CompletableFuture<>();
             List<CompletableFuture<?>> reads = List.of(
                     cluster.get(odd).readLocal(state -> Sqlite.read(state, view -> execute(view, ORDERS))),
@@ -139,11 +139,12 @@ class FailureOnOneNodeTest {
                                 throw new SQLException("There is no such order");
                             },
                             WAIT),
-                    CompletableFuture.runAsync(
+                    // JDBC bypasses the apply thread, so it could otherwise read before the command has ended.
+                    queried.thenRunAsync(
                             () -> assertThatThrownBy(() -> execute(db, ORDERS)).isInstanceOf(SQLException.class)));
             assertThat(cluster.get(odd).propose(new Run("Bob"), Duration.ofMillis(300)))
                     .failsWithin(WAIT);
-            queried.join();
+            assertThat(queried).succeedsWithin(WAIT);
             proceed.complete(null);
             assertThat(ann).failsWithin(WAIT);
             assertThat(reads.get(0)).failsWithin(WAIT);
