@@ -184,6 +184,8 @@ class FailureOnOneNodeTest {
         }
         attached.complete(null);
         blocker.join();
+        // If the callback thread is slow, join() passes a callback to a spare thread, which can change the order.
+        cluster.await(() -> answered.size() == 100);
         IntStream.range(0, 100)
                 .forEach(i -> assertThat(rejections.get(i).join()).isEqualTo(i % 10 == 0));
         assertThat(answered).isSorted();

@@ -14,7 +14,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,9 +67,12 @@ class StateTransferTest {
         new Random(1).nextBytes(state);
         AtomicInteger lastRequested = new AtomicInteger();
         AtomicInteger leadMax = new AtomicInteger();
+        CompletableFuture<Void> ranAhead = new CompletableFuture<>();
         StateTransfer[] ends = new StateTransfer[2];
         ends[0] = new StateTransfer((to, note) -> {
-            leadMax.accumulateAndGet(note.index() - lastRequested.get(), Math::max);
+            if (leadMax.accumulateAndGet(note.index() - lastRequested.get(), Math::max) > 0) {
+                ranAhead.complete(null);
+            }
             ends[1].onNote(OTHER, note);
             return true;
         });
@@ -91,6 +96,9 @@ class StateTransferTest {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
         for (byte[] chunk = receiver.next(); chunk != null; chunk = receiver.next()) {
             copy.write(chunk);
+            if (statesWindow && lastRequested.get() == 1) {
+                ranAhead.get(1, TimeUnit.MINUTES); // A quick receiver could otherwise keep up with the sender.
+            }
         }
         sending.get();
         assertThat(Arrays.equals(copy.toByteArray(), state)).isTrue();

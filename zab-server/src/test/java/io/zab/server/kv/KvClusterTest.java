@@ -127,7 +127,7 @@ class KvClusterTest {
         NodeClient.Answer refused = client.get(server(3), "/kv/a?timeout=300", TIMEOUT);
         assertThat(refused.status()).isEqualTo(504);
         assertThat(client.get(server(3), "/kv/a?local=true", TIMEOUT).text()).isEqualTo("before");
-        assertThat(client.put(server(3), "a", new byte[1], Duration.ofMillis(300))
+        assertThat(client.send(server(3), "PUT", "/kv/a?timeout=300", new byte[1], TIMEOUT)
                         .status())
                 .isEqualTo(504);
         assertThat(put(1, "a", "after").status()).isEqualTo(200);
