@@ -58,10 +58,12 @@ class NoteTest {
         assertBytes(new Note.LeaderApplied(new Zxid(0x0102030405060708L)), "290102030405060708");
         assertBytes(new Note.ListEdit(true), "20 01");
         assertBytes(new Note.ListEdit(false), "20 00");
-        assertBytes(new Note.Abilities(1), "2f 00000001");
+        assertBytes(new Note.Abilities(Note.Abilities.FAILURES), "2f 00000001");
         assertBytes(
                 new Note.FailureQuestion(List.of(new Zxid(5), new Zxid(7))), "34 0000000000000005 0000000000000007");
+        assertBytes(new Note.FailureAnswer(new Zxid(7), Note.FailureAnswer.Finding.REJECTED), "35 0000000000000007 00");
         assertBytes(new Note.FailureAnswer(new Zxid(7), Note.FailureAnswer.Finding.APPLIED), "35 0000000000000007 01");
+        assertBytes(new Note.FailureAnswer(new Zxid(7), Note.FailureAnswer.Finding.UNKNOWN), "35 0000000000000007 02");
         assertBytes(new Note.OwnStanding(Standing.SERVING), "21 00");
         assertBytes(new Note.OwnStanding(Standing.UNCHECKED), "21 01");
         assertBytes(new Note.OwnStanding(Standing.DISPUTED), "21 02");

@@ -58,6 +58,11 @@ class ClientUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
+    void clientsKeepTheirRecipesDuringAnUpgradeFromTheNinthRelease() throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar("0.9.0"), Features.VERSION_6);
+    }
+
+    @Test
     void clientsKeepTheirRecipesDuringAnUpgradeFromTheEighthRelease() throws Exception {
         upgradeAndVerify(BaselineRelease.exampleJar("0.8.0"), Features.VERSION_6);
     }

@@ -50,6 +50,11 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
+    void upgradeFromTheNinthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar("0.9.0"));
+    }
+
+    @Test
     void upgradeFromTheEighthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
         upgradeAndVerify(BaselineRelease.exampleJar("0.8.0"));
     }
@@ -86,7 +91,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     @Test
     void statelessObserversOfBothVersionsWorkDuringAnUpgrade() throws Exception {
         // The upgrade is held only if the release has an older version of the recipes.
-        start(BaselineRelease.exampleJar());
+        start(BaselineRelease.exampleJar("0.9.0"));
         nodes.put(OBSERVER, launch(OBSERVER, CURRENT));
         roundOnEachNode();
 

@@ -71,6 +71,13 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
+    void upgradeFromTheNinthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
+        startWithSessions(BaselineRelease.exampleJar("0.9.0"));
+        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
+        upgradeAndVerify();
+    }
+
+    @Test
     void upgradeFromTheEighthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
         startWithSessions(BaselineRelease.exampleJar("0.8.0"));
         await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));

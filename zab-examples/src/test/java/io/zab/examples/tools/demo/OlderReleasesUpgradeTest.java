@@ -34,6 +34,7 @@ class OlderReleasesUpgradeTest {
     private static String sixth;
     private static String seventh;
     private static String eighth;
+    private static String ninth;
 
     @BeforeAll
     static void buildReleases() throws Exception {
@@ -45,6 +46,12 @@ class OlderReleasesUpgradeTest {
         sixth = BaselineRelease.exampleJar("0.6.0").toString();
         seventh = BaselineRelease.exampleJar("0.7.0").toString();
         eighth = BaselineRelease.exampleJar("0.8.0").toString();
+        ninth = BaselineRelease.exampleJar("0.9.0").toString();
+    }
+
+    @Test
+    void upgradeFromTheNinthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(ninth, directory);
     }
 
     @Test
