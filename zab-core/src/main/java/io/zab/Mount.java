@@ -142,11 +142,23 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     }
 
     /**
-     * Proposes a command with the node's default deadline.
+     * Proposes a command, using the {@linkplain ZabNodeBuilder#proposeTimeout default deadline}. A follower forwards it to
+     * the leader.
      *
-     * @return completes with the result of this node's state machine. Fails with the {@link CommandRejectedException}
-     *     that {@code apply} threw, in the other ways of {@link ZabNode#propose}, or with a
-     *     {@link NotAppliedException} if the command cannot be encoded, or if no quorum could decode it
+     * <p>This method does not block, unless the node is at its request limit and {@link ZabNodeBuilder#waitForRoom} is
+     * set. The future completes once this node has applied the command, or fails with one of these exceptions:
+     *
+     * <ul>
+     *   <li>{@link CommandRejectedException}: the state machine threw it to reject the command. zab does not retry.
+     *   <li>{@link NotAppliedException}: the command was not applied and never will be. The subclasses are
+     *       {@link OverloadedException}, {@link PayloadTooLargeException}, {@link StorageLowException},
+     *       {@link DeadlinePassedException} and {@link NodeClosedException}. A command also fails in this way if it
+     *       cannot be encoded, or if no quorum could decode it.
+     *   <li>{@link OutcomeUnknownException}: it may have been applied, or may still be.
+     *   <li>{@link ResultLostException}: it ran once, but the result is unavailable, and may have been a rejection.
+     * </ul>
+     *
+     * @return a future of the result of this node's state machine
      * @throws IllegalStateException if no node has been started with this mount
      */
     public CompletableFuture<R> propose(C command) {
@@ -279,7 +291,6 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return listener;
     }
 
-    /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
     boolean hasListener() {
         return !NO_LISTENER.equals(listener);
     }
@@ -288,6 +299,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return host == null && salvaged == null;
     }
 
+    /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
     boolean isAttached() {
         return host != null || salvaged != null;
     }

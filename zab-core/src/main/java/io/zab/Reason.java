@@ -80,7 +80,10 @@ public enum Reason {
     STORAGE_FAILED,
     /** An internal invariant was violated, which indicates a bug in this library. */
     INVARIANT_BROKEN,
-    /** The state machine threw an exception or returned null. */
+    /**
+     * A state machine or its codec threw an exception, or an untyped one returned null. It is also the reason if a voter lacks
+     * a state machine that the cluster uses, or if a node has a lower version of a {@link Mount} than the active one.
+     */
     STATE_MACHINE_FAILED,
     /** This node's settings differ from those the cluster was bootstrapped with. The detail names the setting. */
     CONFIGURATION_REFUSED,

@@ -12,7 +12,21 @@ import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures and starts a {@link ZabNode}. Not thread-safe.
+ * Configures and starts a {@link ZabNode}. Not thread-safe. Most services need only these settings:
+ *
+ * <pre>{@code
+ * ZabNode node = ZabNode.builder()
+ *         .id(1)
+ *         .peers("1=a:7400,2=b:7400,3=c:7400")
+ *         .preferDynamicMembership()
+ *         .dataDir(directory)
+ *         .transport(transport)
+ *         .mount(mount)
+ *         .start();
+ * }</pre>
+ *
+ * <p>The {@link Mount} holds your state machine. Without {@link #preferDynamicMembership()} the voters are fixed, so the cluster
+ * can neither be resized nor be restored from a backup.
  *
  * <p>Setters throw {@link NullPointerException} for a null argument. {@link #start()} validates everything else and
  * reports all errors together, before it uses the disk or network. Settings that conflict with the cluster's stored
@@ -48,8 +62,8 @@ public final class ZabNodeBuilder {
     /**
      * Sets the voters of the cluster, including this node unless it is an {@link #observer()}. Required.
      *
-     * <p>A new cluster needs the same ids on every node. Only {@link #dynamicMembership()} lets them change or differ
-     * later. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them logs a warning
+     * <p>A new cluster needs the same ids on every node. Only {@linkplain #preferDynamicMembership() dynamic membership} lets them
+     * change or differ later. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them logs a warning
      * when it starts.
      *
      * <p>Commas, semicolons, spaces or line breaks separate the entries, and {@code id@host:port} is also accepted.
@@ -244,7 +258,8 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Sets the application's state machine. Required unless the node has a {@link #mount}.
+     * Sets an untyped state machine. <b>New code should call {@link #mount} instead</b>, using {@link Codec#bytes()} for raw
+     * commands. Once a cluster has data of an untyped state machine, every voter needs it.
      *
      * @param stateMachine a new, empty instance for each start; the node restores the latest snapshot into it, if there
      *     is one, and applies every later transaction

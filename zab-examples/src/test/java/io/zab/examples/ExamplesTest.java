@@ -8,6 +8,7 @@ import io.zab.examples.election.ElectionExample;
 import io.zab.examples.job.JobExample;
 import io.zab.examples.lock.LockExample;
 import io.zab.examples.queue.QueueExample;
+import io.zab.examples.typed.ThreeNodes;
 import io.zab.examples.typed.TicketsExample;
 import io.zab.examples.work.WorkExample;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +37,7 @@ class ExamplesTest {
             QueueExample.class,
             ConfigExample.class,
             WorkExample.class,
+            ThreeNodes.class,
             TicketsExample.class);
 
     /** The output of the example that started the current thread. */
@@ -131,6 +133,12 @@ class ExamplesTest {
     void ticketsAreSoldOnceAndTheRestartedNodeCatchesUp() throws Exception {
         assertThat(output(TicketsExample.class))
                 .containsSubsequence("killing node", " sells 6", " cannot sell 6", "4 tickets are left");
+    }
+
+    @Test
+    void twoOfThreeNodesKeepWritingAndReading() throws Exception {
+        assertThat(output(ThreeNodes.class))
+                .containsSubsequence("total 1", "total 2", "total 3", "closing node 3", "total 4", "node 2 reads 4");
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-/** A runnable example of a typed state machine. */
+/** Runnable examples of typed state machines. Start with {@link io.zab.examples.typed.ThreeNodes}. */
 @NullMarked
 package io.zab.examples.typed;
 
