@@ -1,8 +1,6 @@
 package io.zab.concurrent;
 
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -11,8 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the stages with one input to this future's {@link Demand}, and each result that they receive to its
- * {@link Grant}. A future without a demand passes its calls on unchanged.
+ * Reports the stages with one input to this future's {@link Demand}, if it has one.
  *
  * @param <T> the result type
  */
@@ -24,9 +21,6 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
     /** Records that the latest stage belongs to zab or the JDK, and does not use the result. */
     abstract void countOwnStage();
 
-    /** Returns the result, or null if there is none. It does not count as received. */
-    abstract @Nullable Object peek();
-
     final @Nullable Grant grant() {
         return demand == null ? null : demand.grant;
     }
@@ -36,15 +30,6 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
             action.run();
             return failure == null;
         });
-    }
-
-    /** Returns the result, which is about to reach the application. */
-    final <V extends @Nullable Object> V received(V result) {
-        Grant carried = grant();
-        if (carried != null) {
-            carried.receive(result);
-        }
-        return result;
     }
 
     /** Registers a stage whose future has a result of its own. */
@@ -64,105 +49,65 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
         return derived;
     }
 
-    private <U> Function<? super T, ? extends U> applying(Function<? super T, ? extends U> function) {
-        Objects.requireNonNull(function);
-        return demand == null ? function : (T value) -> function.apply(received(value));
-    }
-
-    /** An action gets no argument, but may read the grant of either input from its future. */
-    final Runnable running(Runnable action, @Nullable CompletionStage<?> other) {
-        Objects.requireNonNull(action);
-        return () -> {
-            receiveResult();
-            if (other instanceof CarryingFuture<?> own) {
-                own.receiveResult();
-            }
-            action.run();
-        };
-    }
-
-    private void receiveResult() {
-        Grant carried = grant();
-        if (carried != null) {
-            carried.receive(peek());
-        }
-    }
-
-    private Consumer<? super T> accepting(Consumer<? super T> action) {
-        Objects.requireNonNull(action);
-        return demand == null ? action : (T value) -> action.accept(received(value));
-    }
-
-    private <U> BiFunction<? super T, Throwable, ? extends U> handling(
-            BiFunction<? super T, Throwable, ? extends U> function) {
-        Objects.requireNonNull(function);
-        return demand == null ? function : (T value, Throwable failure) -> function.apply(received(value), failure);
-    }
-
-    private BiConsumer<? super T, ? super Throwable> observing(BiConsumer<? super T, ? super Throwable> action) {
-        Objects.requireNonNull(action);
-        return demand == null ? action : (T value, Throwable failure) -> action.accept(received(value), failure);
-    }
-
     @Override
     public final <U> CompletableFuture<U> thenApply(Function<? super T, ? extends U> function) {
-        return consuming(super.<U>thenApply(applying(function)));
+        return consuming(super.thenApply(function));
     }
 
     @Override
     public final <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> function) {
-        return consuming(super.<U>thenApplyAsync(applying(function)));
+        return consuming(super.thenApplyAsync(function));
     }
 
     @Override
     public final <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> function, Executor executor) {
-        return consuming(super.<U>thenApplyAsync(applying(function), executor));
+        return consuming(super.thenApplyAsync(function, executor));
     }
 
     @Override
     public final CompletableFuture<Void> thenAccept(Consumer<? super T> action) {
-        return consuming(super.thenAccept(accepting(action)));
+        return consuming(super.thenAccept(action));
     }
 
     @Override
     public final CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action) {
-        return consuming(super.thenAcceptAsync(accepting(action)));
+        return consuming(super.thenAcceptAsync(action));
     }
 
     @Override
     public final CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
-        return consuming(super.thenAcceptAsync(accepting(action), executor));
+        return consuming(super.thenAcceptAsync(action, executor));
     }
 
     @Override
     public final CompletableFuture<Void> thenRun(Runnable action) {
-        return consuming(super.thenRun(running(action, null)));
+        return consuming(super.thenRun(action));
     }
 
     @Override
     public final CompletableFuture<Void> thenRunAsync(Runnable action) {
-        return consuming(super.thenRunAsync(running(action, null)));
+        return consuming(super.thenRunAsync(action));
     }
 
     @Override
     public final CompletableFuture<Void> thenRunAsync(Runnable action, Executor executor) {
-        return consuming(super.thenRunAsync(running(action, null), executor));
+        return consuming(super.thenRunAsync(action, executor));
     }
 
     @Override
     public final <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
-        return consuming(super.<U>handle(handling(function)));
+        return consuming(super.handle(function));
     }
 
     @Override
     public final <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> function) {
-        return consuming(super.<U>handleAsync(handling(function)));
+        return consuming(super.handleAsync(function));
     }
 
     @Override
     public final <U> CompletableFuture<U> handleAsync(
             BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
-        return consuming(super.<U>handleAsync(handling(function), executor));
+        return consuming(super.handleAsync(function, executor));
     }
 
     @Override
@@ -173,18 +118,18 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
             countOwnStage();
             return derived;
         }
-        return consuming(super.whenComplete(observing(action)));
+        return consuming(super.whenComplete(action));
     }
 
     @Override
     public final CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
-        return consuming(super.whenCompleteAsync(observing(action)));
+        return consuming(super.whenCompleteAsync(action));
     }
 
     @Override
     public final CompletableFuture<T> whenCompleteAsync(
             BiConsumer<? super T, ? super Throwable> action, Executor executor) {
-        return consuming(super.whenCompleteAsync(observing(action), executor));
+        return consuming(super.whenCompleteAsync(action, executor));
     }
 
     @Override

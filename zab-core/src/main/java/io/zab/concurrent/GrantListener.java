@@ -5,13 +5,9 @@ public interface GrantListener {
     /** A thread's timed wait for the request has expired. */
     void onExpiredWait();
 
-    /**
-     * No thread and no stage waits for the result any more. The call may be repeated.
-     *
-     * @param offered whether the future has been completed with a grant
-     */
-    void onAbandoned(boolean offered);
+    /** No thread and no stage waits for the incomplete future any more. The call may be repeated. */
+    void onAbandoned();
 
-    /** The caller has tried to cancel a future that already had the grant. */
-    void onCancelledAfterGrant();
+    /** The caller has given up a wait or a stage, but the future has its result. The call may be repeated. */
+    void onGivenUpAfterGrant();
 }

@@ -54,7 +54,6 @@ abstract class LinkingFuture<T extends @Nullable Object> extends CarryingFuture<
     }
 
     private volatile @Nullable Input input;
-    private volatile @Nullable Thread linker;
 
     final @Nullable Input input() {
         return input;
@@ -78,30 +77,10 @@ abstract class LinkingFuture<T extends @Nullable Object> extends CarryingFuture<
             if (other instanceof ZabFuture<?> source && source.demand != null && !equals(source)) {
                 source.demand.add(new Demand.Stage(own, false, this, either));
             }
-        } else if (demand != null) {
-            demand.giveUp(); // The other input of an either-stage had won already.
+        } else if (demand != null && other.toCompletableFuture().isCompletedExceptionally()) {
+            demand.giveUp(); // The other input of an either-stage had failed already.
         }
         return derived;
-    }
-
-    /** The JDK is about to call {@code toCompletableFuture} of this input, for a stage that {@link #link} registers. */
-    private static <S extends CompletionStage<?>> S followed(S other) {
-        if (other instanceof LinkingFuture<?> own && own.demand != null) {
-            own.linker = Thread.currentThread();
-        }
-        return other;
-    }
-
-    /** Returns whether the current call of {@code toCompletableFuture} is the one that {@link #followed} has announced. */
-    final boolean isBeingLinked() {
-        boolean linked = Thread.currentThread().equals(linker);
-        linker = null;
-        return linked;
-    }
-
-    /** Like {@link #received}, for a result that may be the other input's. */
-    private <V extends @Nullable Object> V received(V result, CompletionStage<?> other) {
-        return received(other instanceof ZabFuture<?> own ? own.received(result) : result);
     }
 
     private <A, U> CompletableFuture<U> compose(
@@ -109,34 +88,13 @@ abstract class LinkingFuture<T extends @Nullable Object> extends CarryingFuture<
             Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> addStage) {
         Objects.requireNonNull(function, "function");
         Input second = new Input();
-        CompletableFuture<U> derived = addStage.apply(value -> second.set(function.apply(received(value))));
+        CompletableFuture<U> derived = addStage.apply(value -> second.set(function.apply(value)));
         link(derived, second);
         if (derived instanceof ZabFuture<U> own) {
             own.carry();
             second.connect(own);
         }
         return derived;
-    }
-
-    private <U, V> BiFunction<T, U, V> combining(
-            CompletionStage<?> other, BiFunction<? super T, ? super U, ? extends V> action) {
-        Objects.requireNonNull(action);
-        return (first, second) -> action.apply(received(first), received(second, other));
-    }
-
-    private <U> BiConsumer<T, U> acceptingBoth(CompletionStage<?> other, BiConsumer<? super T, ? super U> action) {
-        Objects.requireNonNull(action);
-        return (first, second) -> action.accept(received(first), received(second, other));
-    }
-
-    private <U> Function<T, U> applyingToEither(CompletionStage<?> other, Function<? super T, U> action) {
-        Objects.requireNonNull(action);
-        return value -> action.apply(received(value, other));
-    }
-
-    private Consumer<T> acceptingEither(CompletionStage<?> other, Consumer<? super T> action) {
-        Objects.requireNonNull(action);
-        return value -> action.accept(received(value, other));
     }
 
     @Override
@@ -176,13 +134,13 @@ abstract class LinkingFuture<T extends @Nullable Object> extends CarryingFuture<
     @Override
     public final <U, V> CompletableFuture<V> thenCombine(
             CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> action) {
-        return link(super.<U, V>thenCombine(followed(other), combining(other, action)), other, false);
+        return link(super.thenCombine(other, action), other, false);
     }
 
     @Override
     public final <U, V> CompletableFuture<V> thenCombineAsync(
             CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> action) {
-        return link(super.<U, V>thenCombineAsync(followed(other), combining(other, action)), other, false);
+        return link(super.thenCombineAsync(other, action), other, false);
     }
 
     @Override
@@ -190,93 +148,91 @@ abstract class LinkingFuture<T extends @Nullable Object> extends CarryingFuture<
             CompletionStage<? extends U> other,
             BiFunction<? super T, ? super U, ? extends V> action,
             Executor executor) {
-        return link(super.<U, V>thenCombineAsync(followed(other), combining(other, action), executor), other, false);
+        return link(super.thenCombineAsync(other, action, executor), other, false);
     }
 
     @Override
     public final <U> CompletableFuture<Void> thenAcceptBoth(
             CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
-        return link(super.<U>thenAcceptBoth(followed(other), acceptingBoth(other, action)), other, false);
+        return link(super.thenAcceptBoth(other, action), other, false);
     }
 
     @Override
     public final <U> CompletableFuture<Void> thenAcceptBothAsync(
             CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
-        return link(super.<U>thenAcceptBothAsync(followed(other), acceptingBoth(other, action)), other, false);
+        return link(super.thenAcceptBothAsync(other, action), other, false);
     }
 
     @Override
     public final <U> CompletableFuture<Void> thenAcceptBothAsync(
             CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action, Executor executor) {
-        return link(
-                super.<U>thenAcceptBothAsync(followed(other), acceptingBoth(other, action), executor), other, false);
+        return link(super.thenAcceptBothAsync(other, action, executor), other, false);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable action) {
-        return link(super.runAfterBoth(followed(other), running(action, other)), other, false);
+        return link(super.runAfterBoth(other, action), other, false);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterBothAsync(CompletionStage<?> other, Runnable action) {
-        return link(super.runAfterBothAsync(followed(other), running(action, other)), other, false);
+        return link(super.runAfterBothAsync(other, action), other, false);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterBothAsync(
             CompletionStage<?> other, Runnable action, Executor executor) {
-        return link(super.runAfterBothAsync(followed(other), running(action, other), executor), other, false);
+        return link(super.runAfterBothAsync(other, action, executor), other, false);
     }
 
     @Override
     public final <U> CompletableFuture<U> applyToEither(
             CompletionStage<? extends T> other, Function<? super T, U> action) {
-        return link(super.<U>applyToEither(followed(other), applyingToEither(other, action)), other, true);
+        return link(super.applyToEither(other, action), other, true);
     }
 
     @Override
     public final <U> CompletableFuture<U> applyToEitherAsync(
             CompletionStage<? extends T> other, Function<? super T, U> action) {
-        return link(super.<U>applyToEitherAsync(followed(other), applyingToEither(other, action)), other, true);
+        return link(super.applyToEitherAsync(other, action), other, true);
     }
 
     @Override
     public final <U> CompletableFuture<U> applyToEitherAsync(
             CompletionStage<? extends T> other, Function<? super T, U> action, Executor executor) {
-        return link(
-                super.<U>applyToEitherAsync(followed(other), applyingToEither(other, action), executor), other, true);
+        return link(super.applyToEitherAsync(other, action, executor), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> acceptEither(CompletionStage<? extends T> other, Consumer<? super T> action) {
-        return link(super.acceptEither(followed(other), acceptingEither(other, action)), other, true);
+        return link(super.acceptEither(other, action), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> acceptEitherAsync(
             CompletionStage<? extends T> other, Consumer<? super T> action) {
-        return link(super.acceptEitherAsync(followed(other), acceptingEither(other, action)), other, true);
+        return link(super.acceptEitherAsync(other, action), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> acceptEitherAsync(
             CompletionStage<? extends T> other, Consumer<? super T> action, Executor executor) {
-        return link(super.acceptEitherAsync(followed(other), acceptingEither(other, action), executor), other, true);
+        return link(super.acceptEitherAsync(other, action, executor), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterEither(CompletionStage<?> other, Runnable action) {
-        return link(super.runAfterEither(followed(other), running(action, other)), other, true);
+        return link(super.runAfterEither(other, action), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterEitherAsync(CompletionStage<?> other, Runnable action) {
-        return link(super.runAfterEitherAsync(followed(other), running(action, other)), other, true);
+        return link(super.runAfterEitherAsync(other, action), other, true);
     }
 
     @Override
     public final CompletableFuture<Void> runAfterEitherAsync(
             CompletionStage<?> other, Runnable action, Executor executor) {
-        return link(super.runAfterEitherAsync(followed(other), running(action, other), executor), other, true);
+        return link(super.runAfterEitherAsync(other, action, executor), other, true);
     }
 }

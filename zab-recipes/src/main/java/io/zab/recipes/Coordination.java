@@ -66,10 +66,15 @@ import org.jspecify.annotations.Nullable;
  * half of a message's lease. If a grant precedes an interrupt, the call returns it and the thread stays interrupted. On
  * other futures, an interrupt or an expired {@code get(timeout)} ends only that call.
  *
- * <p>The same rule applies if every stage that would receive the result has timed out or was cancelled before it ran, as
- * in {@code acquire().thenAccept(...).orTimeout(...)}. A hold or message that your code has received is never given back.
- * Nor is one that has passed into a future of another library or of the JDK, as with {@code anyOf} or
- * {@code supplyAsync(...).thenCompose(...)}. {@link io.zab.recipes.lock.FencedLock#withHold} is safe in all these cases.
+ * <p>The same rule applies if every stage that would receive the result has timed out or was cancelled before the grant,
+ * as in {@code acquire().thenAccept(...).orTimeout(...)}. A future of another library or of the JDK, as with {@code anyOf}
+ * or {@code supplyAsync(...).thenCompose(...)}, counts as a receiver. The slower input of a stage such as
+ * {@code applyToEither} stays requested, unless the faster one has failed.
+ *
+ * <p>A future that has completed with a hold or message is final: zab does not give that back, even if a stage is then
+ * skipped because of a timeout, a cancellation or the failure of its other input. The process logs a warning if such a
+ * hold stays unused for 5 s, and a message returns when its lease ends.
+ * {@link io.zab.recipes.lock.FencedLock#withHold} releases its hold in all these cases.
  *
  * <p>An interrupt also withdraws the requests behind a derived future. Each call of {@code lost()}, {@code release()},
  * {@code joined()}, {@code drain()} and {@code registered()} returns a future of its own, so one caller's

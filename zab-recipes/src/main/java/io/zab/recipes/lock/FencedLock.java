@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A request fails with {@link SessionLostException} if the node loses its session, with {@link NodeClosedException}
  * if the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within
  * its propose timeout. A request that fails, or is cancelled, interrupted or timed out before its grant, never
- * leaves the lock held. A cancellation after the grant changes nothing, so asynchronous code should use {@link #withHold}.
+ * leaves the lock held. A timeout or cancellation after the grant changes nothing, so asynchronous code should use
+ * {@link #withHold}.
  */
 public interface FencedLock extends Revocable {
     /** Requests the lock. Cancelling the future, or an interrupt in its {@code get}, withdraws the request. */
@@ -36,6 +37,9 @@ public interface FencedLock extends Revocable {
      * <p>{@code cancel} or {@code orTimeout} on the returned future withdraws a request that still waits, and the work then
      * never starts. Work that has started is not stopped, and keeps the lock until its stage ends. So return a stage that
      * ends only with the work, and put a timeout on the future that this method returns.
+     *
+     * <p>If you nest calls, put the timeout only on the outermost one. An inner call's future is the outer call's work, so
+     * its timeout would release the outer lock while the work still runs.
      *
      * @param work runs on the callback executor, or on the calling thread if the lock is already granted. It should not block
      * @return completes like the work's stage, or fails like {@link #acquire}

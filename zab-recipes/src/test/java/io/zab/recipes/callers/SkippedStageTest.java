@@ -1,7 +1,6 @@
 package io.zab.recipes.callers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Codec;
 import io.zab.recipes.Hold;
@@ -15,14 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The JDK skips a stage that has timed out or was cancelled. A grant that only such stages would get is given back. */
+/** The JDK skips a stage that has timed out or was cancelled. A request is withdrawn for that only before it completes. */
 @SuppressWarnings("FutureReturnValueIgnored")
 class SkippedStageTest {
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -78,11 +76,7 @@ class SkippedStageTest {
     void messagesOfTimedOutStagesReturnWithoutLosingAnAttempt() {
         WorkQueue<String> queue = cluster.zab(1).queue("q", Codec.strings(), QueueOptions.defaults());
         timeOut(queue.take(LONG, LONG).thenAccept(received::add));
-        var queued = queue.take(LONG, LONG).thenAcceptAsync(received::add, busyPool::add);
         cluster.await(queue.offer("m"));
-        cluster.advance(AFTER_THE_GRACE);
-        assertThat(busyPool).hasSize(1);
-        timeOut(queued);
         cluster.advance(AFTER_THE_GRACE);
 
         assertThat(cluster.await(queue.take(LONG, Duration.ZERO)))
@@ -91,7 +85,67 @@ class SkippedStageTest {
     }
 
     @Test
-    void holdIsReleasedIfItsStageTimesOutInThePoolsQueue() {
+    void messageIsKeptIfItsStageTimesOutAfterTheGrant() {
+        WorkQueue<String> queue = cluster.zab(1).queue("q", Codec.strings(), QueueOptions.defaults());
+        var queued = queue.take(LONG, LONG).thenAcceptAsync(received::add, busyPool::add);
+        cluster.await(queue.offer("m"));
+        cluster.advance(AFTER_THE_GRACE);
+        assertThat(busyPool).hasSize(1);
+
+        timeOut(queued);
+        cluster.advance(AFTER_THE_GRACE);
+
+        assertThat(cluster.await(queue.take(LONG, Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void messageReturnsIfItsStageTimesOutWhileItIsDecoded() {
+        List<CompletableFuture<?>> stages = new ArrayList<>();
+        Codec<String> slow = Codec.of(Codec.strings()::encode, bytes -> {
+            stages.forEach(SkippedStageTest::timeOut);
+            return Codec.strings().decode(bytes);
+        });
+        WorkQueue<String> queue = cluster.zab(1).queue("q", slow, QueueOptions.defaults());
+        cluster.await(queue.offer("m"));
+
+        stages.add(queue.take(LONG, LONG).thenAccept(received::add));
+        cluster.advance(AFTER_THE_GRACE);
+
+        assertThat(received).isEmpty();
+        assertThat(cluster.await(queue.take(LONG, Duration.ZERO)))
+                .map(Delivery::attempt)
+                .hasValue(1);
+    }
+
+    @Test
+    void holdThatAnyOfHasReadFromACompleteFutureIsKept() {
+        CompletableFuture<Hold> request = request("a");
+        CompletableFuture<Void> both = request.runAfterBoth(new CompletableFuture<>(), () -> {});
+        cluster.advance(AFTER_THE_GRACE);
+        timeOut(both);
+
+        Hold hold = (Hold)
+                CompletableFuture.anyOf(request, new CompletableFuture<>()).getNow(null);
+        cluster.advance(AFTER_THE_GRACE);
+
+        assertThat(hold.isValid()).isTrue();
+    }
+
+    @Test
+    void slowerLockOfAnEitherStageStaysRequested() {
+        Hold holder = take("b");
+        CompletableFuture<Hold> slower = request("b");
+        cluster.await(request("a").applyToEither(slower, hold -> hold));
+        request("b").thenAccept(Hold::close);
+
+        holder.close();
+        cluster.advance(AFTER_THE_GRACE);
+
+        assertThat(cluster.await(slower).isValid()).isTrue();
+    }
+
+    @Test
+    void holdIsKeptIfItsStageTimesOutInThePoolsQueue() {
         CompletableFuture<Hold> request = request("a");
         CompletableFuture<Void> stage = request.thenAcceptAsync(received::add, busyPool::add);
         cluster.advance(AFTER_THE_GRACE);
@@ -100,8 +154,8 @@ class SkippedStageTest {
         timeOut(stage);
         cluster.advance(AFTER_THE_GRACE);
 
-        assertThat(isHeld("a")).isFalse();
-        assertThatThrownBy(request::join).isInstanceOf(CancellationException.class);
+        assertThat(isHeld("a")).isTrue();
+        assertThat(request.join().isValid()).isTrue();
     }
 
     @Test
@@ -119,7 +173,7 @@ class SkippedStageTest {
     }
 
     @Test
-    void bothLocksOfATimedOutCombinationAreReleased() {
+    void timedOutCombinationKeepsItsGrantedLockAndWithdrawsTheOther() {
         Hold holder = take("b");
         CompletableFuture<Boolean> both = request("a").thenCombine(request("b"), (a, b) -> received.add(a));
         cluster.run();
@@ -128,7 +182,7 @@ class SkippedStageTest {
         holder.close();
         cluster.advance(AFTER_THE_GRACE);
 
-        assertThat(List.of(isHeld("a"), isHeld("b"))).containsExactly(false, false);
+        assertThat(List.of(isHeld("a"), isHeld("b"))).containsExactly(true, false);
     }
 
     @Test
@@ -155,7 +209,7 @@ class SkippedStageTest {
     }
 
     @Test
-    void generatedChainsKeepAHoldExactlyIfTheirCodeCanReceiveIt() {
+    void generatedChainsKeepAHoldExactlyIfAStageWaitsForTheGrant() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             String name = "lock" + seed;
@@ -181,6 +235,7 @@ class SkippedStageTest {
                     });
 
             endSome.run();
+            boolean wanted = !ends.stream().allMatch(CompletableFuture::isDone);
             holder.close();
             cluster.advance(Duration.ofMillis(100));
             endSome.run();
@@ -189,6 +244,7 @@ class SkippedStageTest {
             }
             if (random.nextInt(8) == 0) {
                 carriers.get(random.nextInt(carriers.size())).thenAccept(received::add);
+                wanted = true;
             }
             cluster.run();
             while (!busyPool.isEmpty()) {
@@ -200,7 +256,8 @@ class SkippedStageTest {
 
             assertThat(isHeld(name))
                     .as("seed %d", seed)
-                    .isEqualTo(received.stream().anyMatch(Hold.class::isInstance));
+                    .isEqualTo(wanted || received.stream().anyMatch(Hold.class::isInstance));
+            assertThat(carriers.get(0).isCancelled()).as("seed %d", seed).isNotEqualTo(isHeld(name));
         }
     }
 

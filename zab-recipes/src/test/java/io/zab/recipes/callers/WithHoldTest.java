@@ -100,7 +100,50 @@ class WithHoldTest {
     }
 
     @Test
+    void timeoutOfTheOutermostCallKeepsNestedLocksUntilTheWorkEnds() {
+        FencedLock inner = cluster.zab(2).lock("inner");
+        CompletableFuture<String> result = lock.withHold(outer -> inner.withHold(this::start));
+        cluster.advance(Duration.ofMillis(100));
+
+        assertThat(warningsAfter(() -> result.completeExceptionally(new TimeoutException())))
+                .isEmpty();
+        assertThat(isHeld()).isTrue();
+        assertThat(started).singleElement().matches(Hold::isValid);
+
+        work.complete("done");
+        assertThat(isHeld()).isFalse();
+        assertThat(cluster.await(inner.holders())).isEmpty();
+    }
+
+    @Test
     void warnsOnceOfAnUnusedHoldWhoseRequestWasCancelledAfterTheGrant() {
+        var dropped = lock.acquire();
+        var used = cluster.zab(2).lock("used").acquire();
+        var closed = cluster.zab(2).lock("closed").acquire();
+        cluster.await(dropped);
+        cluster.await(closed).close();
+
+        List<String> warnings = warningsAfter(() -> {
+            List.of(dropped, dropped, used, closed).forEach(request -> request.cancel(false));
+            assertThat(used.join().isValid()).isTrue();
+        });
+
+        assertThat(warnings).singleElement().asString().contains("\"billing\"", "withHold");
+        assertThat(isHeld()).isTrue();
+    }
+
+    @Test
+    void warnsOfAnUnusedHoldWhoseStageTimedOutAfterTheGrant() {
+        CompletableFuture<Void> queued = lock.acquire().thenAcceptAsync(started::add, task -> {});
+        assertThat(isHeld()).isTrue();
+
+        List<String> warnings = warningsAfter(() -> queued.completeExceptionally(new TimeoutException()));
+
+        assertThat(warnings).singleElement().asString().contains("\"billing\"", "withHold");
+        assertThat(isHeld()).isTrue();
+    }
+
+    private List<String> warningsAfter(Runnable action) {
         Logger logger = (Logger) LoggerFactory.getLogger(Coordination.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -108,25 +151,12 @@ class WithHoldTest {
         Level before = logger.getLevel();
         logger.setLevel(Level.WARN);
         try {
-            var dropped = lock.acquire();
-            var used = cluster.zab(2).lock("used").acquire();
-            var closed = cluster.zab(2).lock("closed").acquire();
-            cluster.await(dropped);
-            cluster.await(closed).close();
-            List.of(dropped, dropped, used, closed).forEach(request -> request.cancel(false));
-            assertThat(used.join().isValid()).isTrue();
-
+            action.run();
             cluster.advance(Duration.ofSeconds(20));
         } finally {
             logger.detachAppender(log);
             logger.setLevel(before);
         }
-
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .singleElement()
-                .asString()
-                .contains("\"billing\"", "withHold");
-        assertThat(isHeld()).isTrue();
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }

@@ -40,7 +40,7 @@ public final class LockRequests implements FencedSemaphore {
     /** How long the code that uses a revoked or expired hold has to stop, before the node releases the hold for it. */
     private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a hold may stay unused after its request was cancelled, before the node warns. */
+    /** How long a hold may stay unused after its request was given up, before the node warns. */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final RecipeProcess process;
@@ -142,7 +142,7 @@ public final class LockRequests implements FencedSemaphore {
         /** Ends the hold at its maximum time, or releases it after it was ended. */
         private Scheduler.@Nullable Alarm holdAlarm;
 
-        private boolean cancelled;
+        private boolean givenUp;
         private volatile @Nullable String endedBecause;
 
         Request(int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
@@ -200,28 +200,25 @@ public final class LockRequests implements FencedSemaphore {
                         .at(until, () -> end(granted, "it reached its maximum hold time of " + maxHoldTime));
             }
             shared.releases().track(claim, () -> end(granted, "it was released by force"));
-            deliverGrant(() -> {
-                if (!granted.isLive()) {
-                    future.completeExceptionally(whyNotDelivered());
-                    granted.close();
-                } else if (!future.offer(result.apply(Optional.of(granted)), granted::close)) {
-                    granted.close();
-                }
-            });
+            deliverGrant(() -> handOver(granted));
         }
 
-        @Override
-        protected boolean isGrantUsed() {
-            return hold != null && hold.isUsed();
+        private void handOver(SessionHold granted) {
+            if (granted.isLive()) {
+                offerGrant(result.apply(Optional.of(granted)), granted::close, () -> handOver(granted));
+            } else {
+                future.completeExceptionally(whyNotDelivered());
+                granted.close();
+            }
         }
 
-        /** The hold has reached code that zab cannot follow, such as a cancelled coroutine, so only a warning is safe. */
+        /** Any code may have read the hold from the complete future, so only a warning is safe. */
         @Override
-        protected void onCancelledAfterGrant() {
+        protected void onGivenUpAfterGrant() {
             process.runLocked(() -> {
                 SessionHold held = hold;
-                if (held != null && !cancelled) {
-                    cancelled = true;
+                if (held != null && !givenUp) {
+                    givenUp = true;
                     process.scheduler().after(UNUSED_NANOS, () -> warnIfUnused(held));
                 }
             });
@@ -230,8 +227,9 @@ public final class LockRequests implements FencedSemaphore {
         private void warnIfUnused(SessionHold held) {
             if (held.isLive() && !held.isUsed()) {
                 LOG.warn(
-                        "A request for {} was cancelled after its grant, and its hold has been neither used nor released."
-                                + " It blocks other callers until this process ends, or until forceRelease({})."
+                        "A request for {} was cancelled after its grant, or timed out then, and its hold has been neither"
+                                + " used nor released. If no code works under that hold, it blocks other callers until this"
+                                + " process ends, or until forceRelease({})."
                                 + " With timeouts or cancellation, use withHold instead of acquire",
                         kind.named(name),
                         held.token());

@@ -328,13 +328,15 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 continueWaiting();
                 return;
             }
-            if (!lease.isValid()) {
+            if (lease.isValid()) {
+                offerGrant(
+                        Optional.of(new Leased<>(requests, lease, id, message, value)),
+                        () -> giveBack(claim),
+                        () -> handOver(claim, lease, id, message));
+            } else {
                 future.completeExceptionally(lostBeforeDelivery());
-            } else if (future.offer(
-                    Optional.of(new Leased<>(requests, lease, id, message, value)), () -> giveBack(claim))) {
-                return;
+                giveBack(claim);
             }
-            giveBack(claim);
         }
 
         /** If the lease expired meanwhile, the message would lose an attempt. */
