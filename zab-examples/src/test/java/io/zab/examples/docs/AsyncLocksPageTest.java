@@ -41,6 +41,11 @@ class AsyncLocksPageTest {
         return receipt.orTimeout(millis, TimeUnit.MILLISECONDS);
     }
 
+    private CompletableFuture<String> nested(FencedLock account, FencedLock billing, long millis) {
+        CompletableFuture<String> receipt = account.withHold(outer -> billing.withHold(hold -> charge(hold.token())));
+        return receipt.orTimeout(millis, TimeUnit.MILLISECONDS);
+    }
+
     private Mono<String> withReactor(FencedLock billing, Duration timeout) {
         Mono<String> receipt = Mono.fromFuture(
                 () -> billing.withHold(hold -> chargeReactively(hold.token()).toFuture()));
@@ -57,6 +62,14 @@ class AsyncLocksPageTest {
     void timeoutsOfReactorLeaveTheLockFree(TestCluster<Coordination> cluster) throws Exception {
         FencedLock lock = cluster.get(1).lock("billing");
         contend(lock, millis -> withReactor(lock, Duration.ofMillis(millis)));
+    }
+
+    @Test
+    void timeoutsOfNestedCallsKeepTheOuterLockUntilTheWorkEnds(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        FencedLock account = zab.lock("account");
+        // The inner locks differ, so only the outer one keeps the contenders apart.
+        contend(account, millis -> Mono.fromFuture(nested(account, zab.lock("billing" + millis), millis)));
     }
 
     private void contend(FencedLock lock, Function<Integer, Mono<String>> call) throws InterruptedException {
