@@ -205,9 +205,25 @@ public record PeerSettings(
             return Math.max(followerWindowBytes, Math.min(widened, FULL_WINDOW_BYTES));
         }
 
-        /** Returns the most data sent to one observer and not yet acknowledged. */
+        /** Returns the unacknowledged data below which an observer is sent a further batch of any size. */
         public long observerWindowBytes() {
             return Math.max(1, followerWindowBytes / OBSERVER_DIVISOR);
+        }
+
+        /**
+         * Returns the unacknowledged data up to which an observer is sent batches that fit. The leader has memory for one
+         * full batch beyond the window. Smaller batches use it too, because a small heap leaves a window of only 32 KiB.
+         */
+        public long observerCapacityBytes() {
+            return observerWindowBytes() + batchBytesMax;
+        }
+
+        /**
+         * Returns the most snapshot data sent to one observer and not yet acknowledged. The observer forwards nothing
+         * meanwhile, so the chunks use the memory of one forwarded batch as well as that of one sent batch.
+         */
+        public long observerSnapshotWindowBytes() {
+            return Math.max(observerWindowBytes(), 2L * batchBytesMax);
         }
 
         /** Returns the most data forwarded by one observer and not yet batched. */

@@ -134,6 +134,10 @@ public final class HistorySender {
         return observer ? context.settings.limits().observerWindowBytes() : voterWindowBytes;
     }
 
+    private long capacityBytes() {
+        return observer ? context.settings.limits().observerCapacityBytes() : voterWindowBytes;
+    }
+
     /** Whether committed records are still unsent, or an acknowledgement has been due for a link timeout. */
     public boolean isBehind() {
         long overdue = context.settings.timings().linkTimeout().toNanos();
@@ -263,15 +267,24 @@ public final class HistorySender {
             return;
         }
         History history = context.history;
-        while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last()) && usedBytes() < windowBytes()) {
-            usedWindowBytes = windowBytes();
+        while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last())) {
             Batch next = history.cachedAfter(cursor);
+            if (!hasCapacityFor(next)) {
+                return;
+            }
+            usedWindowBytes = windowBytes();
             if (next == null) {
                 readFromLog();
             } else {
                 send(next);
             }
         }
+    }
+
+    /** A batch that is not cached may have any size, so a log read must start inside the window. */
+    private boolean hasCapacityFor(@Nullable Batch next) {
+        return usedBytes() < windowBytes()
+                || next != null && usedBytes() + context.settings.limits().weigh(next) <= capacityBytes();
     }
 
     private void send(Batch batch) {
@@ -304,7 +317,7 @@ public final class HistorySender {
     private void readFromLog() {
         reading = true;
         context.effects.mark(Mark.READ_FROM_DISK);
-        int bytes = context.settings.limits().readBytes(windowBytes(), usedBytes());
+        int bytes = context.settings.limits().readBytes(capacityBytes(), usedBytes());
         context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), this::read);
     }
 
@@ -386,7 +399,8 @@ public final class HistorySender {
      */
     private void pumpSnapshot() {
         int chunk = context.settings.limits().snapshotChunkBytes();
-        long window = Math.max(SNAPSHOT_WINDOW_CHUNKS, windowBytes() / chunk) * chunk;
+        long bytes = observer ? context.settings.limits().observerSnapshotWindowBytes() : voterWindowBytes;
+        long window = Math.max(SNAPSHOT_WINDOW_CHUNKS, bytes / chunk) * chunk;
         while (snapshot != null
                 && snapshotReadOffset < snapshotLength
                 && snapshotReadOffset - snapshotAckedOffset < window) {

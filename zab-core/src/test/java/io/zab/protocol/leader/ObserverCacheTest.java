@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rule O4: the batches that a leader caches for an observer. The observer's window fills with record 2:2. */
+/** Rule O4: the batches that a leader caches for an observer. The observer's window fills with record 2:3. */
 class ObserverCacheTest {
     private static final int OBSERVER = 40;
     private static final int WIDE = 8 << 20;
@@ -30,7 +30,7 @@ class ObserverCacheTest {
     private final OnePeer leader = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), LIMITS, 2);
 
     @BeforeEach
-    void commitSixLargeRecords() {
+    void commitSevenLargeRecords() {
         leader.established(range("1:5"), 1)
                 .answer(new ReadResult.Batches(
                         List.of(OnePeer.batch("0:0", "1:0"), OnePeer.batch("1:0", "1:1", "a", "b", "c", "d", "e"))))
@@ -38,7 +38,7 @@ class ObserverCacheTest {
                 .receive(OBSERVER, new Message.FollowerInfo(OBSERVER, Promise.NONE, CLUSTER_ID))
                 .receive(OBSERVER, new Message.AckEpoch(OBSERVER, 2, range("1:5"), Place.NONE))
                 .receive(OBSERVER, new Message.Ack(OBSERVER, 2, Zxid.of(2, 0)));
-        for (int sequence = 1; sequence <= 6; sequence++) {
+        for (int sequence = 1; sequence <= 7; sequence++) {
             RequestBlock block = new RequestBlock.Builder(64)
                     .add(RecordKind.TRANSACTION, 0, 1, 9, sequence, OnePeer.bytes("x".repeat(600_000)))
                     .build();
@@ -49,7 +49,7 @@ class ObserverCacheTest {
     }
 
     private void observerAcknowledgesItsWindow() {
-        leader.receive(OBSERVER, new Message.Ack(OBSERVER, 2, Zxid.of(2, 2))).round(1);
+        leader.receive(OBSERVER, new Message.Ack(OBSERVER, 2, Zxid.of(2, 3))).round(1);
     }
 
     @Test
@@ -61,13 +61,13 @@ class ObserverCacheTest {
         observerAcknowledgesItsWindow();
         assertThat(leader.reads).isEmpty();
         assertThat(leader.sentTo(OBSERVER, Message.Records.class))
-                .anyMatch(sent -> sent.batch() != null && sent.batch().last().equals(Zxid.of(2, 3)));
+                .anyMatch(sent -> sent.batch() != null && sent.batch().last().equals(Zxid.of(2, 4)));
     }
 
     @Test
     void stalledObserverCatchesUpFromTheDisk() {
         leader.pass(300, 1);
         observerAcknowledgesItsWindow();
-        assertThat(leader.reads.values()).containsExactly(new ReadOp.ReadLog(Zxid.of(2, 2), 1 << 20));
+        assertThat(leader.reads.values()).containsExactly(new ReadOp.ReadLog(Zxid.of(2, 3), 2 << 20));
     }
 }

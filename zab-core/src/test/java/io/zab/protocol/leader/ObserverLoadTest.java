@@ -94,6 +94,13 @@ class ObserverLoadTest {
     }
 
     @Test
+    void snapshotChunksForAnObserverFillTheMemoryOfTwoBatches() {
+        join(40, "1:2");
+        answerSnapshotReads(5000);
+        assertThat(leader.sentTo(40, Message.SnapshotChunk.class)).hasSize(20);
+    }
+
+    @Test
     void twoObserversReceiveSnapshotsAtOnceAndVotersDoNotWait() {
         List.of(42, 41, 43, 40, 2).forEach(id -> join(id, "1:2"));
         answerSnapshotReads(5000);
