@@ -54,7 +54,7 @@ public final class CapturedState {
         onDisk = replica.isOnDisk();
         fields = onDisk || view == null || digestVersion > 0 || replica.isBuiltIn()
                 ? null
-                : new StateFields(replica.machine());
+                : StateFields.of(replica.machine());
     }
 
     /** Wraps a digest that the caller has computed. The result has no snapshot. */
