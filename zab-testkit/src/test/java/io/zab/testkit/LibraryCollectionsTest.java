@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("integration")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LibraryCollectionsTest {
     private static final String UNORDERED = "io.zab.testkit.CollectionKinds#unordered";
@@ -68,7 +69,6 @@ class LibraryCollectionsTest {
     }
 
     @Test
-    @Tag("integration")
     void clusterAndSimulatorRejectOnlyTheLosingRestore() {
         checkInCluster(HashSet::ofAll, Restore.REVERSED);
         checkInSimulator(HashSet::ofAll, Restore.REVERSED);
