@@ -28,6 +28,13 @@ public final class EnsembleServer extends QuorumPeerMain {
     private final Future<Boolean> running;
     private volatile @Nullable QuorumPeer peer;
 
+    /** Saves thread switches and hashing in the servers that this JVM starts later. They stay as durable. */
+    public static void tune() {
+        System.setProperty("zookeeper.commitProcessor.numWorkerThreads", "0");
+        System.setProperty("zookeeper.commitProcessor.maxCommitBatchSize", "1000");
+        System.setProperty("zookeeper.digest.enabled", "false");
+    }
+
     /**
      * Starts a server.
      *

@@ -61,8 +61,9 @@ public final class IdleCommand implements Callable<Integer> {
             throw new ParameterException(commandLine, "This system has no /proc/self/schedstat. Run on Linux");
         }
         DataDirectory data = new DataDirectory(commandLine, directory);
-        MarkdownTable table =
-                new MarkdownTable(2, "Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM");
+        MarkdownTable table = new MarkdownTable(
+                2,
+                "Nodes | Recipes | Wake-ups per second | CPU of zab's threads | CPU of the JVM | Threads | Heap, MiB");
         data.inSubdirectory(root -> run(1, "", root, timing)).forEach(table::add);
         data.inSubdirectory(root -> run(3, ZabMember.freePeers(), root, timing)).forEach(table::add);
         commandLine.getOut().printf("%s; --seconds %s --warmup %s%n%s", data.describeMachine(), seconds, warmup, table);
@@ -79,16 +80,28 @@ public final class IdleCommand implements Callable<Integer> {
             awaitReplies(nodes);
             List<String> rows = new ArrayList<>();
             for (String recipes : List.of("unused", "in use")) {
-                rows.add(measure(nodes, recipes, timing));
+                String usage = measure(nodes, recipes, timing);
                 for (ChildJvm node : nodes) {
                     node.send("next");
                 }
+                rows.add(usage + " | " + largestFootprint(nodes));
                 awaitReplies(nodes);
             }
             return rows;
         } finally {
             nodes.forEach(ChildJvm::close);
         }
+    }
+
+    private static String largestFootprint(List<ChildJvm> nodes) throws Exception {
+        long threads = 0;
+        long bytes = 0;
+        for (ChildJvm node : nodes) {
+            String[] reply = node.receive(Waits.LIMIT).split(" ", 2);
+            threads = Math.max(threads, Long.parseLong(reply[0]));
+            bytes = Math.max(bytes, Long.parseLong(reply[1]));
+        }
+        return String.format(Locale.ROOT, "%d | %.1f", threads, bytes / (double) (1 << 20));
     }
 
     private static void awaitReplies(List<ChildJvm> nodes) throws Exception {

@@ -6,6 +6,7 @@ import io.zab.benchmarks.support.ChildJvm;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Hold;
 import io.zab.recipes.job.Schedule;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
@@ -33,6 +34,7 @@ public final class IdleNode {
         ChildJvm.reply("ready");
 
         steps.acquire();
+        ChildJvm.reply(footprint());
         Hold hold = Waits.get(zab.lock("lock-" + id).acquire());
         var unusedRunner =
                 zab.job("hourly", Schedule.every(Duration.ofHours(1))).run(run -> {});
@@ -42,6 +44,7 @@ public final class IdleNode {
         ChildJvm.reply("in use");
 
         steps.acquire();
+        ChildJvm.reply(footprint());
         Waits.get(queue.offer("message"));
         consumed.acquire();
         if (!hold.isValid()) {
@@ -49,6 +52,16 @@ public final class IdleNode {
         }
         ChildJvm.reply("checked");
         steps.acquire();
+    }
+
+    /** Returns the number of zab's threads and the bytes of the live heap, separated by a space. */
+    private static String footprint() {
+        long threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("zab-"))
+                .count();
+        var memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        return threads + " " + memory.getHeapMemoryUsage().getUsed();
     }
 
     private static Zab join(String id, String directory, String peers) {

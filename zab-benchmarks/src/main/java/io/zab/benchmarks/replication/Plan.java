@@ -15,6 +15,7 @@ import java.util.List;
  * @param timing the limit of the warm-up, and the measured time
  * @param killWarmUp the warm-up before each kill of a cluster except the first
  * @param jvmOptions the options of every measured JVM
+ * @param reuseClusters whether the repetitions of a load share one cluster per system
  */
 record Plan(
         List<Workload> rows,
@@ -23,9 +24,15 @@ record Plan(
         int kills,
         Timing timing,
         Duration killWarmUp,
-        List<String> jvmOptions) {
+        List<String> jvmOptions,
+        boolean reuseClusters) {
     List<Turn<Workload, Product>> measurements() {
         return Runner.turns(rows, row -> systems.stream().filter(row::includes).toList(), repetitions);
+    }
+
+    /** Returns whether a row's clusters run side by side. That needs clusters that stay warm and are idle between their turns. */
+    boolean reusesClusters(Workload row) {
+        return reuseClusters && row != Workload.FAILOVER && row != Workload.READ_BESIDE_WRITES;
     }
 
     /** Returns whether the disk's limit is measured first. It applies to all systems of the row and repetition. */

@@ -77,6 +77,11 @@ public final class ReplicationCommand implements Callable<Integer> {
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
 
+    @Option(
+            names = "--reuse-clusters",
+            description = "Warm up one cluster per system and row, and use it for all repetitions.")
+    boolean reuseClusters;
+
     @Option(names = "--kills", description = "Killed leaders per system and repetition.")
     private int kills = 3;
 
@@ -121,7 +126,7 @@ public final class ReplicationCommand implements Callable<Integer> {
     CommandSpec spec;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws Exception {
         CommandLine commandLine = spec.commandLine();
         Options.rejectThoseOfParent(commandLine);
         List<Result> results = sources.isEmpty() ? measure(commandLine) : load(commandLine);
@@ -134,7 +139,7 @@ public final class ReplicationCommand implements Callable<Integer> {
         return results.stream().allMatch(result -> result.failure() == null) ? 0 : 1;
     }
 
-    private List<Result> measure(CommandLine commandLine) throws IOException {
+    private List<Result> measure(CommandLine commandLine) throws Exception {
         Duration warmUp = Options.duration(commandLine, "--warmup", warmup);
         Plan plan = new Plan(
                 rows.stream().distinct().toList(),
@@ -145,7 +150,8 @@ public final class ReplicationCommand implements Callable<Integer> {
                 killWarmup == null
                         ? Collections.min(List.of(Duration.ofSeconds(5), warmUp.dividedBy(4)))
                         : Options.duration(commandLine, "--kill-warmup", killWarmup),
-                Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
+                Stream.concat(HEAP.stream(), jvmOptions.stream()).toList(),
+                reuseClusters);
         if (plan.measurements().isEmpty()) {
             throw new ParameterException(
                     commandLine, "--rows " + rows + " measures none of --systems " + systems + ". Add zab");

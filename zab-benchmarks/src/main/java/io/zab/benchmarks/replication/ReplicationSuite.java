@@ -2,20 +2,21 @@ package io.zab.benchmarks.replication;
 
 import static io.zab.benchmarks.support.Figures.number;
 
-import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Runner.Turn;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
-import io.zab.benchmarks.voter.VoterJvm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the measurements of a plan, and saves and prints each result as it arrives. */
@@ -28,6 +29,7 @@ final class ReplicationSuite {
     private final String setup;
     private final List<Result> results = new ArrayList<>();
     private final Runner runner;
+    private int started;
     private String position = "";
 
     /** The disk's limit for the current row and repetition, if it has one. */
@@ -43,28 +45,75 @@ final class ReplicationSuite {
         setup = directory.describeMachine() + "; " + String.join(" ", plan.jvmOptions()) + "; --warmup "
                 + number(plan.timing().warmUp().toMillis() / 1e3) + " --kill-warmup "
                 + number(plan.killWarmUp().toMillis() / 1e3) + " --seconds "
-                + number(plan.timing().measured().toMillis() / 1e3);
+                + number(plan.timing().measured().toMillis() / 1e3) + (plan.reuseClusters() ? " --reuse-clusters" : "");
     }
 
     /** Returns all results. A measurement that fails is recorded as such, and the run continues. */
-    List<Result> run() {
+    List<Result> run() throws Exception {
         List<Turn<Workload, Product>> all = plan.measurements();
         progress.printf("%d measurements. Raw results are appended to %s%n", all.size(), resultFile);
-        for (int i = 0; i < all.size(); i++) {
-            Turn<Workload, Product> turn = all.get(i);
-            position = (i + 1) + "/" + all.size() + " ";
-            if (turn.firstOfRow()) {
-                diskLimit = null;
-                runner.attempt("The disk's limit", () -> measureDisk(turn));
+        for (Workload row : plan.rows()) {
+            if (plan.reusesClusters(row)) {
+                List<Turn<Workload, Product>> turns =
+                        all.stream().filter(turn -> turn.row() == row).toList();
+                directory.inSubdirectory(data -> measureOnSameClusters(turns, data));
             }
-            runner.attempt(
-                    turn.system().label(),
-                    () -> directory.inSubdirectory(data -> measure(turn, data)),
-                    e -> record(
-                            new Result(turn.row(), turn.system(), setup, false, false, null, null, e.toString(), null),
-                            "no result"));
+        }
+        for (Turn<Workload, Product> turn : all) {
+            if (!plan.reusesClusters(turn.row())) {
+                begin(turn);
+                attempt(turn, () -> directory.inSubdirectory(data -> measureOnNewCluster(turn, data)));
+            }
         }
         return results;
+    }
+
+    /** Warms up one cluster per system before any is measured, so that none compiles during another's turn. */
+    private boolean measureOnSameClusters(List<Turn<Workload, Product>> turns, Path data) {
+        List<JvmCluster> clusters = new ArrayList<>();
+        Map<Product, ClusterLoad> loads = new EnumMap<>(Product.class);
+        position = "";
+        try {
+            for (Turn<Workload, Product> turn : turns) {
+                if (turn.repetition() == 0) {
+                    attempt(turn, () -> {
+                        Path own =
+                                Files.createDirectory(data.resolve(turn.system().toString()));
+                        JvmCluster cluster = JvmCluster.start(turn.system(), turn.row(), own, plan.jvmOptions());
+                        clusters.add(cluster);
+                        loads.put(turn.system(), warmUp(turn, cluster));
+                    });
+                }
+            }
+            for (Turn<Workload, Product> turn : turns) {
+                begin(turn);
+                ClusterLoad load = loads.get(turn.system());
+                if (load != null) {
+                    attempt(turn, () -> measureLoad(turn, load));
+                }
+            }
+            return true;
+        } finally {
+            clusters.forEach(JvmCluster::close);
+        }
+    }
+
+    private void begin(Turn<Workload, Product> turn) {
+        started++;
+        position = started + "/" + plan.measurements().size() + " ";
+        if (turn.firstOfRow()) {
+            diskLimit = null;
+            runner.attempt("The disk's limit", () -> measureDisk(turn));
+        }
+    }
+
+    private void attempt(Turn<Workload, Product> turn, Runner.Step step) {
+        runner.attempt(
+                turn.system().label(),
+                step,
+                e -> record(
+                        new Result(turn.row(), turn.system(), setup, false, false, null, null, e.toString(), null),
+                        "no result"));
     }
 
     private void measureDisk(Turn<Workload, Product> measurement) throws Exception {
@@ -76,46 +125,30 @@ final class ReplicationSuite {
         }
     }
 
-    private boolean measure(Turn<Workload, Product> measurement, Path data) throws Exception {
+    private boolean measureOnNewCluster(Turn<Workload, Product> measurement, Path data) throws Exception {
         try (JvmCluster cluster = JvmCluster.start(measurement.system(), measurement.row(), data, plan.jvmOptions())) {
             if (measurement.row() == Workload.FAILOVER) {
                 killLeaders(measurement, cluster);
             } else {
-                applyLoad(measurement, cluster);
+                measureLoad(measurement, warmUp(measurement, cluster));
             }
             return true;
         }
     }
 
-    private void applyLoad(Turn<Workload, Product> measurement, JvmCluster cluster) throws Exception {
+    private ClusterLoad warmUp(Turn<Workload, Product> measurement, JvmCluster cluster) throws Exception {
+        ClusterLoad load = new ClusterLoad(measurement.row(), cluster);
+        load.warmUp(
+                new WarmUp(plan.timing().warmUp(), runner),
+                position + measurement.system().label());
+        return load;
+    }
+
+    private void measureLoad(Turn<Workload, Product> measurement, ClusterLoad load) throws Exception {
         Workload row = measurement.row();
-        JvmCluster.Leader leader = cluster.awaitLeader();
-        int follower = (leader.voter() + 1) % row.voters();
-        int voter = row.isAtFollower() ? follower : leader.voter();
-        if (row == Workload.READ_BESIDE_WRITES) {
-            cluster.jvm(follower).keepWriting(follower, Workload.W1.payloadBytes());
-        }
-        List<Throughput> turns = new ArrayList<>();
-        WarmUp.Turn load = timing -> {
-            Throughput turn = cluster.jvm(voter)
-                    .measure(
-                            voter,
-                            new VoterJvm.Load(
-                                    row.inFlight(),
-                                    row.payloadBytes(),
-                                    row.isLinearizable(),
-                                    row.isBlocking(),
-                                    timing.warmUp().toMillis(),
-                                    timing.measured().toMillis(),
-                                    cluster.pids()));
-            turns.add(turn);
-            return turn.perSecond();
-        };
-        boolean steady = new WarmUp(plan.timing().warmUp(), runner)
-                .run(position + measurement.system().label(), load);
-        load.rate(Timing.afterRamp(plan.timing().measured()));
-        Throughput result = turns.stream().reduce(Throughput::followedBy).orElseThrow();
-        boolean leaderChanged = !cluster.awaitLeader().equals(leader);
+        Throughput result = load.measure(plan.timing().measured());
+        boolean leaderChanged = load.hasLeaderChanged();
+        boolean steady = load.isSteady();
         record(
                 new Result(row, measurement.system(), setup, leaderChanged, !steady, result, null, null, diskLimit),
                 number(result.perSecond()) + " per second, p50 " + number(result.p50Millis()) + " ms, p99.9 "

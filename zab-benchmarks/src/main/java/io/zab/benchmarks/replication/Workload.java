@@ -20,6 +20,7 @@ enum Workload {
     FOLLOWER("256 x 1 KiB, at a follower", 256, 1024),
     MOUNT("256 x 1 KiB, a mount, three JVMs", 256, 1024),
     BLOCKING_WRITERS("16 blocking writers at a follower", 16, 1024),
+    LEADER_WRITERS("64 blocking writers at the leader", 64, 1024),
     BLOCKING_READERS("16 blocking readers at a follower", 16, 0),
     @SerializedName("LOCAL_READS")
     READS("256 local reads", 256, 0),
@@ -61,8 +62,7 @@ enum Workload {
     boolean includes(Product system) {
         return switch (this) {
             case W1, W16, W256, FAILOVER -> true;
-            case TYPED, MOUNT, BLOCKING_WRITERS ->
-                !system.isPeer() || system == Product.JGROUPS || system == Product.JGROUPS_NODELAY;
+            case TYPED -> !system.isPeer() || system == Product.JGROUPS || system == Product.JGROUPS_NODELAY;
             case LINEARIZABLE_READS, READ_BESIDE_WRITES, BLOCKING_READERS -> !system.isPeer();
             default -> system != Product.RATIS && system != Product.JRAFT;
         };
@@ -74,7 +74,7 @@ enum Workload {
 
     /** Returns whether each request has a thread that waits in {@code get()}. */
     boolean isBlocking() {
-        return this == BLOCKING_WRITERS || this == BLOCKING_READERS;
+        return this == BLOCKING_WRITERS || this == LEADER_WRITERS || this == BLOCKING_READERS;
     }
 
     boolean usesMount() {
@@ -82,7 +82,7 @@ enum Workload {
     }
 
     boolean isAtFollower() {
-        return this == FOLLOWER || this == FOLLOWER_W1 || isBlocking();
+        return this == FOLLOWER || this == FOLLOWER_W1 || this == BLOCKING_WRITERS || this == BLOCKING_READERS;
     }
 
     int voters() {

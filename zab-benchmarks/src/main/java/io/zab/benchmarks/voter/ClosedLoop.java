@@ -5,6 +5,7 @@ import io.zab.benchmarks.load.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -89,6 +90,7 @@ final class ClosedLoop {
                 Request request = new Request();
                 try {
                     operation.start(request);
+                    request.awaitIfBlocking();
                 } catch (Exception e) {
                     request.failed(e);
                     // A system without a leader rejects at once, and needs the CPU to elect one.
@@ -101,6 +103,16 @@ final class ClosedLoop {
 
     private final class Request implements Voter.Reply {
         private final long start = System.nanoTime();
+        private final @Nullable CountDownLatch answered = blocking ? new CountDownLatch(1) : null;
+
+        /** Makes the thread also wait for a system that replies through a callback instead of a future. */
+        void awaitIfBlocking() throws InterruptedException {
+            while (answered != null && !stopped) {
+                if (answered.await(100, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+        }
 
         @Override
         public void completeWith(CompletableFuture<?> outcome, long epoch) {
@@ -121,14 +133,21 @@ final class ClosedLoop {
             if (measuring) {
                 micros.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - start) / 1_000));
             }
-            permits.release();
+            finish();
         }
 
         @Override
         public void failed(Throwable failure) {
             lastFailure = failure;
             errors.incrementAndGet();
+            finish();
+        }
+
+        private void finish() {
             permits.release();
+            if (answered != null) {
+                answered.countDown();
+            }
         }
     }
 }

@@ -25,10 +25,7 @@ final class ZooKeeperVoter implements Voter {
         // The default of 1,000 would throttle a client that has more requests in flight.
         System.setProperty("zookeeper.globalOutstandingLimit", "100000");
         if (tuned) {
-            // These save thread switches and hashing, and leave durability as it is.
-            System.setProperty("zookeeper.commitProcessor.numWorkerThreads", "0");
-            System.setProperty("zookeeper.commitProcessor.maxCommitBatchSize", "1000");
-            System.setProperty("zookeeper.digest.enabled", "false");
+            EnsembleServer.tune();
         }
         server = new EnsembleServer(index, layout.ports(), layout.path(), TICK_MILLIS);
     }

@@ -21,6 +21,9 @@ final class ApacheServer implements Server {
 
     ApacheServer(int index, Layout layout) throws Exception {
         System.setProperty("zookeeper.snapCount", String.valueOf(layout.snapshotEvery()));
+        if (layout.system() == Product.ZOOKEEPER_TUNED) {
+            EnsembleServer.tune();
+        }
         server = new EnsembleServer(
                 index, layout.ports(), Path.of(layout.directory()), TICK_MILLIS, Map.of("maxClientCnxns", "0"));
     }

@@ -4,6 +4,7 @@ import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class Ensemble implements AutoCloseable {
         layout = new Server.Layout(
                 system,
                 Loopback.freePorts(SERVERS * Server.Layout.PORTS_PER_SERVER),
-                directory.toString(),
+                Files.createDirectories(directory.resolve(system.toString())).toString(),
                 settings.snapshotEvery());
         jvmOptions = settings.jvmOptions();
     }

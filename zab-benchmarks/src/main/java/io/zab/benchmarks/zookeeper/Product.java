@@ -5,7 +5,8 @@ import java.util.Locale;
 /** A system that serves ZooKeeper's protocol. */
 enum Product {
     ZAB("zab"),
-    ZOOKEEPER("ZooKeeper");
+    ZOOKEEPER("ZooKeeper"),
+    ZOOKEEPER_TUNED("ZooKeeper, tuned");
 
     private final String label;
 
@@ -19,6 +20,6 @@ enum Product {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

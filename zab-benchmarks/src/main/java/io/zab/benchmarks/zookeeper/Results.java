@@ -51,11 +51,13 @@ final class Results {
                 .sorted(Comparator.comparing(Entry::row))
                 .collect(Collectors.groupingBy(
                         entry -> entry.figure().label(), LinkedHashMap::new, Collectors.toList()));
-        MarkdownTable table = new MarkdownTable(1, "Measurement | zab (range) | ZooKeeper (range) | Ratio");
+        MarkdownTable table = new MarkdownTable(
+                1, "Measurement | zab (range) | ZooKeeper (range) | ZooKeeper, tuned (range) | Ratio to the better");
         lines.forEach((label, line) -> {
             List<Figure> zab = figures(line, Product.ZAB);
             List<Figure> zooKeeper = figures(line, Product.ZOOKEEPER);
-            table.add(label, cell(zab), cell(zooKeeper), ratio(zab, zooKeeper));
+            List<Figure> tuned = figures(line, Product.ZOOKEEPER_TUNED);
+            table.add(label, cell(zab), cell(zooKeeper), cell(tuned), ratio(zab, better(zooKeeper, tuned)));
         });
         return table + (failures.isEmpty() ? "" : "\n" + String.join("", failures));
     }
@@ -69,6 +71,14 @@ final class Results {
 
     private static String cell(List<Figure> figures) {
         return figures.isEmpty() ? "-" : Figures.spread(figures, Figure::value);
+    }
+
+    private static List<Figure> better(List<Figure> first, List<Figure> second) {
+        if (first.isEmpty() || second.isEmpty()) {
+            return first.isEmpty() ? second : first;
+        }
+        boolean firstIsHigher = Figures.median(first, Figure::value) > Figures.median(second, Figure::value);
+        return firstIsHigher == first.get(0).higherIsBetter() ? first : second;
     }
 
     /** Divides the medians so that a ratio above 1 means that zab is ahead. */

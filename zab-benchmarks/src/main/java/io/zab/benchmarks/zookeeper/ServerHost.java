@@ -25,7 +25,7 @@ public final class ServerHost {
     private ServerHost(int index, Server.Layout layout) throws Exception {
         server = switch (layout.system()) {
             case ZAB -> new ZabServer(index, layout);
-            case ZOOKEEPER -> new ApacheServer(index, layout);
+            case ZOOKEEPER, ZOOKEEPER_TUNED -> new ApacheServer(index, layout);
         };
     }
 

@@ -52,7 +52,7 @@ final class ZookeeperSuite {
         return group.stream().filter(rows::contains).toList();
     }
 
-    /** Keeps both clusters running and alternates between them, so that a slow phase of the machine affects both. */
+    /** Keeps all clusters running and alternates between them, so that a slow phase of the machine affects each. */
     private boolean measureSmallTrees(Path directory) {
         List<Ensemble> ensembles = new ArrayList<>();
         try {

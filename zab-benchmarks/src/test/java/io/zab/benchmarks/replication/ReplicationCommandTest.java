@@ -113,7 +113,7 @@ class ReplicationCommandTest {
     @Test
     void measuresRatisAndSofaJraftOnlyAtTheLeaderOfThreeVoters() {
         List<Product> systems = List.of(Product.RATIS, Product.JRAFT);
-        Plan plan = new Plan(List.of(Workload.values()), systems, 1, 1, null, null, List.of());
+        Plan plan = new Plan(List.of(Workload.values()), systems, 1, 1, null, null, List.of(), false);
 
         assertThat(plan.measurements())
                 .extracting(Turn::row)
@@ -124,7 +124,7 @@ class ReplicationCommandTest {
     @Test
     void measuresTheDiskOncePerWriteRowAndRepetition() {
         List<Workload> rows = List.of(Workload.W1, Workload.READS, Workload.LARGE, Workload.FAILOVER);
-        Plan plan = new Plan(rows, List.of(Product.values()), 2, 1, null, null, List.of());
+        Plan plan = new Plan(rows, List.of(Product.values()), 2, 1, null, null, List.of(), false);
 
         assertThat(plan.measurements())
                 .filteredOn(Plan::measuresDisk)
@@ -165,7 +165,7 @@ class ReplicationCommandTest {
     @Test
     void eachSystemGoesFirstOnce() {
         List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER);
-        Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, null, List.of());
+        Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, null, List.of(), false);
 
         assertThat(plan.measurements())
                 .extracting(Turn::system)
@@ -210,6 +210,32 @@ class ReplicationCommandTest {
         assertThat(out.toString()).contains("runs that never became steady: 1");
         assertThat(ResultFile.read(results))
                 .allMatch(result -> (result.diskLimit() != null) == result.row().isWriteLoad());
+        assertThat(ProcessHandle.current().children()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void reusedClustersAreWarmedUpOnceAndThenTakeTurns() throws Exception {
+        Path results = directory.resolve("results.jsonl");
+
+        int status = run(
+                "--systems=jgroups,jgroups-nodelay",
+                "--rows=w16",
+                "--reuse-clusters",
+                "--repetitions=2",
+                "--warmup=0.1",
+                "--seconds=0.2",
+                "--jvm-option=-Xms64m",
+                "--jvm-option=-XX:TieredStopAtLevel=1",
+                "--dir=" + Path.of("target", "smoke-reuse"),
+                "--results=" + results);
+
+        assertThat(status).as(err.toString()).isZero();
+        assertThat(ResultFile.read(results))
+                .extracting(Result::system)
+                .containsExactly(Product.JGROUPS, Product.JGROUPS_NODELAY, Product.JGROUPS_NODELAY, Product.JGROUPS);
+        String progress = err.toString();
+        assertThat(progress.lastIndexOf("warm-up at")).isBetween(0, progress.indexOf("per second"));
         assertThat(ProcessHandle.current().children()).isEmpty();
     }
 

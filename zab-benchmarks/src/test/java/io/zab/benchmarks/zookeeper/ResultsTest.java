@@ -22,8 +22,20 @@ class ResultsTest {
         results.add(Row.W1, Product.ZOOKEEPER, new Figure("writes", true, 1_500));
 
         assertThat(results.markdown())
-                .endsWith("| writes | 3,000 (2,000 to 9,000) | 1,500 | 2.00 |\n| restart | 2 | 8 | 4.00 |\n");
+                .endsWith("| writes | 3,000 (2,000 to 9,000) | 1,500 | - | 2.00 |\n| restart | 2 | 8 | - | 4.00 |\n");
         assertThat(results.hasFailures()).isFalse();
+    }
+
+    @Test
+    void comparesEachLineWithZooKeepersBetterSetting() {
+        for (boolean higherIsBetter : List.of(true, false)) {
+            String label = higherIsBetter ? "rate" : "pause";
+            results.add(Row.W1, Product.ZAB, new Figure(label, higherIsBetter, 8));
+            results.add(Row.W1, Product.ZOOKEEPER, new Figure(label, higherIsBetter, 2));
+            results.add(Row.W1, Product.ZOOKEEPER_TUNED, new Figure(label, higherIsBetter, 4));
+        }
+
+        assertThat(results.markdown()).contains("| rate | 8 | 2 | 4 | 2.00 |", "| pause | 8 | 2 | 4 | 0.25 |");
     }
 
     @Test
@@ -32,7 +44,7 @@ class ResultsTest {
         results.add(Row.IDLE, Product.ZOOKEEPER, Figure.cost("log writes", 3));
         results.add(Row.HEAP, Product.ZOOKEEPER, Figure.cost("heap", 5));
 
-        assertThat(results.markdown()).contains("| log writes | 0 | 3 | - |", "| heap | - | 5 | - |");
+        assertThat(results.markdown()).contains("| log writes | 0 | 3 | - | - |", "| heap | - | 5 | - | - |");
     }
 
     @Test

@@ -25,7 +25,7 @@ class ZookeeperCommandTest {
 
     @Test
     @Tag("long")
-    void measuresBothSystems() {
+    void measuresZabAndBothSettingsOfZooKeeper() {
         int status = run(
                 "--rows=w16,mixed,watchers,idle",
                 "--warmup=0.1",
@@ -41,7 +41,7 @@ class ZookeeperCommandTest {
                 "--dir=" + Path.of("target", "smoke-zookeeper"));
 
         assertThat(status).as(err.toString()).isZero();
-        assertThat(out.toString().lines().filter(line -> line.matches("\\|[^|]+(\\| \\d[^|]*){2}\\|[^|]+\\|")))
+        assertThat(out.toString().lines().filter(line -> line.matches("\\|[^|]+(\\| \\d[^|]*){3}\\|[^|]+\\|")))
                 .hasSize(5);
         assertThat(ProcessHandle.current().children()).isEmpty();
     }
