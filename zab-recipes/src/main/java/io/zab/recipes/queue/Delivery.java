@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
  * {@link #ack}, {@link #nack} and {@link #extend} complete with false and change nothing. They fail like
  * {@link ZabNode#propose}, and are safe to repeat.
  *
+ * <p>Make the work idempotent, for example by storing {@link #id} in the same transaction as its effect.
+ *
  * @param <T> the type of the message
  */
 public interface Delivery<T> {
@@ -24,14 +26,17 @@ public interface Delivery<T> {
     int attempt();
 
     /**
-     * Returns the fencing token, which is higher than that of every earlier delivery of this message. Different messages
-     * may share a token, so use {@link #id} to detect duplicates.
+     * Returns a token that is higher than that of every earlier delivery of this message.
+     *
+     * <p>It does not replace idempotent work, because a repeated delivery passes a check for the highest token. Use
+     * {@link #id} to detect duplicates. Never compare the tokens of different messages, which may be equal or reach a
+     * resource in any order.
      */
     long token();
 
     /**
      * Returns false once this node knows that the delivery has ended, or that its session is lost. It contacts no other
-     * node, so a resource that must reject a stale consumer needs the {@link #token}.
+     * node, so another consumer may have the message although this returns true. The work must still be idempotent.
      */
     default boolean isValid() {
         return true;
