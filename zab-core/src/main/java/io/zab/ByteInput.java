@@ -45,8 +45,12 @@ final class ByteInput extends ByteArrayInputStream implements DataInput {
     }
 
     void requireEnd() throws IOException {
-        if (pos < count) {
-            throw new IOException(available() + " of " + count
+        requireEnd(available(), count);
+    }
+
+    static void requireEnd(int unread, int length) throws IOException {
+        if (unread > 0) {
+            throw new IOException(unread + " of " + length
                     + " bytes were left over after decoding. Use the codec that wrote the value");
         }
     }

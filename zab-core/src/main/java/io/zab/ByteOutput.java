@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the format of {@link DataOutputStream} to a growing array, without locks. */
-final class ByteOutput extends OutputStream implements DataOutput {
+sealed class ByteOutput extends OutputStream implements DataOutput permits BoundedOutput {
     /** Most commands fit, so their buffer never grows. */
     static final int COMMAND_BYTES = 256;
 
@@ -28,34 +28,43 @@ final class ByteOutput extends OutputStream implements DataOutput {
     /** Each thread's unused buffer. It has a type of the JDK, so a pooled thread keeps no class loader alive. */
     private static final ThreadLocal<byte @Nullable []> SPARE = new ThreadLocal<>();
 
-    private byte[] buffer;
-    private int size;
+    byte[] buffer;
+    int size;
 
     /** Receives the added components, if the value may have any. */
-    Additions.@Nullable Collected additions;
+    Additions.@Nullable Receiver additions;
 
     ByteOutput(int capacity) {
         this(new byte[capacity]);
     }
 
-    private ByteOutput(byte[] buffer) {
+    ByteOutput(byte[] buffer) {
         this.buffer = buffer;
     }
 
-    /** Takes this thread's spare buffer. A record's accessor may encode too, and then gets a new one. */
     static ByteOutput borrow() {
-        byte[] spare = SPARE.get();
-        SPARE.set(null);
-        return spare == null ? new ByteOutput(COMMAND_BYTES) : new ByteOutput(spare);
+        return new ByteOutput(borrowBuffer());
     }
 
-    /** Returns the written bytes, and keeps a small buffer for the next {@link #borrow}. This output must not be used again. */
-    byte[] finishAndReturn() {
+    /** Takes this thread's spare buffer. A record's accessor may encode too, and then gets a new one. */
+    static byte[] borrowBuffer() {
+        byte[] spare = SPARE.get();
+        SPARE.set(null);
+        return spare == null ? new byte[COMMAND_BYTES] : spare;
+    }
+
+    /** Keeps the buffer for the next {@link #borrowBuffer} if it is small, and returns whether it did. */
+    boolean returnBuffer() {
         if (buffer.length > SPARE_BYTES_MAX) {
-            return finish();
+            return false;
         }
         SPARE.set(buffer);
-        return Arrays.copyOf(buffer, size);
+        return true;
+    }
+
+    /** Returns the written bytes, and gives the buffer back. This output must not be used again. */
+    byte[] finishAndReturn() {
+        return returnBuffer() ? Arrays.copyOf(buffer, size) : finish();
     }
 
     /** Like {@link Codec#encode}, for a codec that does not need a {@link DataOutputStream}. */
@@ -90,16 +99,18 @@ final class ByteOutput extends OutputStream implements DataOutput {
     }
 
     /** Makes space for more bytes, and returns their offset. It may replace the buffer. */
-    private int reserve(int length) {
-        int at = size;
-        if (length > buffer.length - at) {
-            grow((long) at + length);
+    private int reserve(int length) throws IOException {
+        if (length > buffer.length - size) {
+            makeSpace(length);
         }
+        int at = size;
         size = at + length;
         return at;
     }
 
-    private void grow(long needed) {
+    /** Called when the buffer lacks the space for this many further bytes. */
+    void makeSpace(int length) throws IOException {
+        long needed = (long) size + length;
         if (needed > MAX_ARRAY_LENGTH) {
             throw new OutOfMemoryError("an encoded value of " + needed + " bytes does not fit in an array");
         }
@@ -107,64 +118,64 @@ final class ByteOutput extends OutputStream implements DataOutput {
     }
 
     @Override
-    public void write(int value) {
+    public void write(int value) throws IOException {
         int at = reserve(1);
         buffer[at] = (byte) value;
     }
 
     @Override
-    public void write(byte[] bytes) {
+    public void write(byte[] bytes) throws IOException {
         write(bytes, 0, bytes.length);
     }
 
     @Override
-    public void write(byte[] bytes, int offset, int length) {
+    public void write(byte[] bytes, int offset, int length) throws IOException {
         Objects.checkFromIndexSize(offset, length, bytes.length);
         int at = reserve(length);
         System.arraycopy(bytes, offset, buffer, at, length);
     }
 
     @Override
-    public void writeBoolean(boolean value) {
+    public void writeBoolean(boolean value) throws IOException {
         write(value ? 1 : 0);
     }
 
     @Override
-    public void writeByte(int value) {
+    public void writeByte(int value) throws IOException {
         write(value);
     }
 
     @Override
-    public void writeShort(int value) {
+    public void writeShort(int value) throws IOException {
         int at = reserve(Short.BYTES);
         buffer[at] = (byte) (value >> 8);
         buffer[at + 1] = (byte) value;
     }
 
     @Override
-    public void writeChar(int value) {
+    public void writeChar(int value) throws IOException {
         writeShort(value);
     }
 
     @Override
-    public void writeInt(int value) {
+    public void writeInt(int value) throws IOException {
         int at = reserve(Integer.BYTES);
         INTS.set(buffer, at, value);
     }
 
     @Override
-    public void writeLong(long value) {
+    public void writeLong(long value) throws IOException {
         int at = reserve(Long.BYTES);
         LONGS.set(buffer, at, value);
     }
 
     @Override
-    public void writeFloat(float value) {
+    public void writeFloat(float value) throws IOException {
         writeInt(Float.floatToIntBits(value));
     }
 
     @Override
-    public void writeDouble(double value) {
+    public void writeDouble(double value) throws IOException {
         writeLong(Double.doubleToLongBits(value));
     }
 
@@ -180,36 +191,36 @@ final class ByteOutput extends OutputStream implements DataOutput {
 
     @Override
     public void writeUTF(String value) throws IOException {
-        int start = size;
-        writeShort(value.length());
-        if (!tryWriteAscii(value)) {
-            size = start;
+        if (!tryWriteAscii(value, Short.BYTES)) {
             asStream().writeUTF(value);
         }
     }
 
     /** Writes a string as {@link Codec#strings} does if it is short and ASCII. Otherwise this writes nothing. */
-    boolean tryWriteString(String value) {
-        int start = size;
-        writeInt(value.length());
-        if (tryWriteAscii(value)) {
-            return true;
-        }
-        size = start;
-        return false;
+    boolean tryWriteString(String value) throws IOException {
+        return tryWriteAscii(value, Integer.BYTES);
     }
 
-    /** Leaves garbage if it fails. It excludes NUL, which takes two bytes in {@link #writeUTF}. */
-    private boolean tryWriteAscii(String value) {
+    /** Writes the length and the text, or nothing. It excludes NUL, which takes two bytes in {@link #writeUTF}. */
+    private boolean tryWriteAscii(String value, int lengthBytes) throws IOException {
         int length = value.length();
         if (length > SHORT_STRING_CHARS) {
             return false;
         }
-        int at = reserve(length);
+        // A single reservation can be undone, because none of it has left the buffer.
+        int start = reserve(lengthBytes + length);
+        int at = start + lengthBytes;
         byte[] bytes = buffer;
+        if (lengthBytes == Integer.BYTES) {
+            INTS.set(bytes, start, length);
+        } else {
+            bytes[start] = 0;
+            bytes[start + 1] = (byte) length;
+        }
         for (int i = 0; i < length; i++) {
             char next = value.charAt(i);
             if (next == 0 || next > 0x7F) {
+                size = start;
                 return false;
             }
             bytes[at + i] = (byte) next;

@@ -58,14 +58,30 @@ final class CollectionCodecs {
         public void write(Set<T> set, DataOutput out) throws IOException {
             ByteOutput scratch = new ByteOutput(KEY_BYTES);
             List<Entry<T, T>> entries = new ArrayList<>(set.size());
+            long headerBytes = 0;
             for (T element : set) {
-                entries.add(Entry.of(elements, present(element, "set"), element, scratch));
+                Entry<T, T> entry = Entry.of(elements, present(element, "set"), element, scratch);
+                entries.add(entry);
+                headerBytes += entry.bytesWithHeader();
+                if (headerBytes > runBytes(out)) {
+                    entries.clear();
+                    writeInRuns(set, out);
+                    return;
+                }
             }
             sort(entries, "set");
             out.writeInt(entries.size());
             for (Entry<T, T> entry : entries) {
                 entry.writeKey(elements, out);
             }
+        }
+
+        private void writeInRuns(Set<T> set, DataOutput out) throws IOException {
+            KeyRuns<T, T> runs = new KeyRuns<>(elements, element -> element, runBytes(out));
+            for (T element : set) {
+                runs.add(present(element, "set"));
+            }
+            new ListOf<>(elements).write(runs.merge("set"), out);
         }
 
         @Override
@@ -89,14 +105,36 @@ final class CollectionCodecs {
         public void write(Map<K, V> map, DataOutput out) throws IOException {
             ByteOutput scratch = new ByteOutput(KEY_BYTES);
             List<Entry<K, V>> entries = new ArrayList<>(map.size());
-            for (Map.Entry<K, V> entry : map.entrySet()) {
-                entries.add(Entry.of(keys, present(entry.getKey(), "map"), present(entry.getValue(), "map"), scratch));
+            long headerBytes = 0;
+            for (Map.Entry<K, V> each : map.entrySet()) {
+                Entry<K, V> entry =
+                        Entry.of(keys, present(each.getKey(), "map"), present(each.getValue(), "map"), scratch);
+                entries.add(entry);
+                headerBytes += entry.bytesWithHeader();
+                if (headerBytes > runBytes(out)) {
+                    entries.clear();
+                    writeInRuns(map, out);
+                    return;
+                }
             }
             sort(entries, "map");
             out.writeInt(entries.size());
             for (Entry<K, V> entry : entries) {
                 entry.writeKey(keys, out);
                 values.write(entry.value(), out);
+            }
+        }
+
+        private void writeInRuns(Map<K, V> map, DataOutput out) throws IOException {
+            KeyRuns<K, Map.Entry<K, V>> runs = new KeyRuns<>(keys, Map.Entry::getKey, runBytes(out));
+            for (Map.Entry<K, V> entry : map.entrySet()) {
+                runs.add(Map.entry(present(entry.getKey(), "map"), present(entry.getValue(), "map")));
+            }
+            List<Map.Entry<K, V>> entries = runs.merge("map");
+            out.writeInt(entries.size());
+            for (Map.Entry<K, V> entry : entries) {
+                keys.write(entry.getKey(), out);
+                values.write(entry.getValue(), out);
             }
         }
 
@@ -149,6 +187,11 @@ final class CollectionCodecs {
             return new Entry<>(encoded, additions.records(), key, value);
         }
 
+        /** Returns the heap that the encoded key takes if it has a header, and otherwise 0. */
+        long bytesWithHeader() {
+            return Additions.hasHeader(encodedKey) ? encodedKey.length + (long) KeyRuns.KEY_OVERHEAD_BYTES : 0;
+        }
+
         void writeKey(Codec<K> keys, DataOutput out) throws IOException {
             // A key's additions belong in the header of the whole value, and another output may have another byte
             // order.
@@ -173,6 +216,13 @@ final class CollectionCodecs {
         }
     }
 
+    /** Keys with headers are sorted in {@link KeyRuns} if they take more heap than this. */
+    private static int runBytes(DataOutput out) {
+        return out instanceof ByteOutput bytes && bytes.additions instanceof StreamedValue<?> streamed
+                ? streamed.limit()
+                : Integer.MAX_VALUE;
+    }
+
     private static int tableCapacity(int size) {
         return Math.min(size, FIRST_CAPACITY) * 4 / 3 + 1;
     }
@@ -184,7 +234,7 @@ final class CollectionCodecs {
         return element;
     }
 
-    private static void requireNew(boolean isNew, String collection) throws IOException {
+    static void requireNew(boolean isNew, String collection) throws IOException {
         if (!isNew) {
             throw new IOException("a " + collection + " has two keys with the same content");
         }

@@ -132,6 +132,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     /** @param constructor the canonical constructor, which must be accessible */
     static ComposedRecord of(Constructor<?> constructor, List<Component> components, int since) {
         // The added components come first, while the header's current record is still this one.
+        // The sort is stable, because a reader of a large header relies on ascending positions.
         List<Component> ordered = components.stream()
                 .sorted(Comparator.comparing(component -> !component.isAdded()))
                 .toList();

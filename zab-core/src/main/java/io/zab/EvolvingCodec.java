@@ -29,7 +29,7 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
     @Override
     public void write(T value, DataOutput out) throws IOException {
         if (hasAdditions) {
-            out.write(Additions.encode(layout, value));
+            StreamedValue.write(layout, value, out, StreamedValue.BUFFER_BYTES);
         } else {
             layout.write(value, out);
         }
@@ -77,7 +77,11 @@ record EvolvingCodec<T>(Class<?> type, Codec<T> layout, boolean hasAdditions, bo
     public byte[] encodeAfter(byte prefix, T value) throws IOException {
         ByteOutput out = ByteOutput.borrow();
         out.write(prefix);
-        write(value, out);
+        if (hasAdditions) {
+            out.write(Additions.encode(layout, value));
+        } else {
+            layout.write(value, out);
+        }
         return out.finishAndReturn();
     }
 

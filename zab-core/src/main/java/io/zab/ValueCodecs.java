@@ -149,7 +149,7 @@ final class ValueCodecs {
                 : new String(readBytes(in, length), StandardCharsets.UTF_8);
     }
 
-    private static byte[] readBytes(DataInput in, int length) throws IOException {
+    static byte[] readBytes(DataInput in, int length) throws IOException {
         byte[] bytes = new byte[Math.min(length, FIRST_ALLOCATION_BYTES)];
         in.readFully(bytes);
         while (bytes.length < length) {

@@ -102,6 +102,9 @@ final class CodecShapes {
             @Since(2) Map<String, Grown> more,
             @Since(5) List<Set<Grown>> deep) {}
 
+    /** Its lists are so long that a reader packs the header, and decodes the added list as a stream. */
+    record Large(List<Grown> rows, @Since(2) List<Grown> more) {}
+
     record Tiny(byte only) {}
 
     record TinyGrown(byte only, @Since(2) boolean flag) {}

@@ -61,6 +61,11 @@ class CodecUpgradeTest {
     }
 
     @Test
+    void largeHeadersBehaveAsInTheRelease() throws Exception {
+        assertThat(compare(CodecShapes.Large.class.getName(), 6)).isEqualTo(6);
+    }
+
+    @Test
     void unsupportedTypesAreRefusedAsInTheRelease() throws Exception {
         for (Class<?> type : CodecShapes.UNSUPPORTED) {
             assertThat(compare(type.getName(), 1))

@@ -44,7 +44,17 @@ final class RandomValues {
         if (plain.isInterface()) {
             return next(pick(plain.getPermittedSubclasses()));
         }
+        if (plain == CodecShapes.Large.class) {
+            return new CodecShapes.Large(manyRows(), manyRows());
+        }
         return plain.isRecord() ? record(plain) : leaf(plain);
+    }
+
+    private List<CodecShapes.Grown> manyRows() {
+        long cents = pick(0L, 5L, 5L);
+        return random.ints(pick(0, 2_000, 35_000))
+                .mapToObj(count -> new CodecShapes.Grown("", count, cents * (count & 3), Optional.empty()))
+                .toList();
     }
 
     private Object nextOrNull(Type type) throws ReflectiveOperationException {

@@ -1,0 +1,143 @@
+package io.zab;
+
+import java.io.DataOutput;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a value that may have {@link Additions} to a stream, with buffers of a bounded size.
+ *
+ * <p>The header precedes the body, but is known only after a pass over the whole value. That first pass keeps both
+ * parts if they fit their buffers, and otherwise measures them. Each part that did not fit is written by a pass of its
+ * own. An added component is a value with its own header, and is written in the same way.
+ *
+ * <p>The bytes do not depend on the limit. Nothing is written of a value that cannot be encoded.
+ */
+final class StreamedValue<T> extends Additions.Receiver {
+    /** A larger heap saves the further passes for larger values. A snapshot and a backup may each fill a few buffers. */
+    static final int BUFFER_BYTES = (int) Math.min(Runtime.getRuntime().maxMemory() / 64, 256 << 20);
+
+    private static final int FIRST_BYTES = 32;
+
+    private final Codec<T> layout;
+    private final T value;
+    private final int limit;
+    private final BoundedOutput body;
+    private @Nullable BoundedOutput entries;
+    private @Nullable BoundedOutput scratch;
+    private int count;
+
+    private StreamedValue(Codec<T> layout, T value, int limit, BoundedOutput body) {
+        this.layout = layout;
+        this.value = value;
+        this.limit = limit;
+        this.body = body;
+    }
+
+    /** @param limit the largest size of a buffer, at least {@link BoundedOutput#LEAST_LIMIT} */
+    static <T> void write(Codec<T> layout, T value, DataOutput out, int limit) throws IOException {
+        BoundedOutput body = new BoundedOutput(ByteOutput.borrowBuffer(), limit);
+        StreamedValue<T> first = new StreamedValue<>(layout, value, limit, body);
+        first.traverse();
+        // A value that fits takes one call, so that several threads can write rows to a snapshot's stream.
+        if (!first.hasHeader() && body.isWhole()) {
+            body.copyTo(out);
+        } else if (first.length() <= limit) {
+            ByteOutput whole = new ByteOutput((int) first.length());
+            first.writeTo(whole);
+            out.write(whole.buffer);
+        } else {
+            BoundedOutput stream = new BoundedOutput(out);
+            first.writeTo(stream);
+            stream.flush();
+        }
+        body.returnBuffer();
+    }
+
+    int limit() {
+        return limit;
+    }
+
+    private void traverse() throws IOException {
+        body.additions = this;
+        layout.write(value, body);
+        scratch = null;
+    }
+
+    @Override
+    <C> void add(int position, Codec<C> codec, C component) throws IOException {
+        count++;
+        if (body.hasTarget()) {
+            return; // The header is already written.
+        }
+        if (entries == null) {
+            entries = new BoundedOutput(new byte[2 * FIRST_BYTES], limit);
+        }
+        if (scratch == null) {
+            scratch = new BoundedOutput(new byte[FIRST_BYTES], limit);
+        }
+        scratch.reset();
+        StreamedValue<C> added = new StreamedValue<>(codec, component, limit, scratch);
+        added.traverse();
+        long length = added.length();
+        if (length > Integer.MAX_VALUE) {
+            throw new IOException("a component with @Since takes " + length
+                    + " bytes, but must stay below 2 GiB. Write its entries one at a time");
+        }
+        startEntry(position, entries);
+        entries.writeInt((int) length);
+        if (length > limit && !entries.hasTarget()) {
+            entries.skip(length);
+        } else {
+            long end = entries.length() + length;
+            added.writeTo(entries);
+            requireUnchanged(entries.length() == end);
+        }
+    }
+
+    private boolean hasHeader() {
+        return count > 0 || body.resemblesMarker();
+    }
+
+    private long length() {
+        return (hasHeader() ? Additions.HEADER_START_BYTES : 0)
+                + (entries == null ? 0 : entries.length())
+                + body.length();
+    }
+
+    private void writeTo(ByteOutput out) throws IOException {
+        if (hasHeader()) {
+            Additions.startHeader(count, out);
+        }
+        if (entries != null && !entries.isWhole()) {
+            entries = null;
+            repeat(new BoundedOutput(out), new BoundedOutput(null));
+        } else if (entries != null) {
+            entries.copyTo(out);
+        }
+        if (body.isWhole()) {
+            body.copyTo(out);
+        } else {
+            repeat(null, new BoundedOutput(out));
+        }
+    }
+
+    private void repeat(@Nullable BoundedOutput toEntries, BoundedOutput toBody) throws IOException {
+        StreamedValue<T> again = new StreamedValue<>(layout, value, limit, toBody);
+        again.entries = toEntries;
+        long expected = body.checksum();
+        again.traverse();
+        (toEntries == null ? toBody : toEntries).flush();
+        // Entries refer to records by number, so they fit only the body of their own pass.
+        requireUnchanged(again.count == count
+                && again.hasHeader() == hasHeader()
+                && (count == 0 || toBody.checksum() == expected));
+    }
+
+    private void requireUnchanged(boolean unchanged) throws IOException {
+        if (!unchanged) {
+            throw new IOException("a " + value.getClass().getName()
+                    + " changed while it was written. Write a copy or an immutable value");
+        }
+    }
+}
