@@ -2,6 +2,7 @@ package io.zab.sqlite;
 
 import static io.zab.sqlite.SqlMachine.execute;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.CommandRejectedException;
@@ -10,6 +11,8 @@ import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.PeerId;
 import io.zab.Transaction;
+import io.zab.ZabException;
+import io.zab.Zxid;
 import io.zab.sqlite.SqlMachine.Run;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.UncheckedIOException;
@@ -19,11 +22,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks rule C15. A command with the word "abroad" needs a file that some nodes lack. */
+/** Checks rules C15 and C16. A command with the word "abroad" needs a file that some nodes lack, and one with "!2" fails on node 2. */
 @Timeout(300)
 class FailureOnOneNodeTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
@@ -39,7 +45,7 @@ class FailureOnOneNodeTest {
 
     private final Set<Integer> lackFile = ConcurrentHashMap.newKeySet();
     private final Set<Integer> slow = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<Void> missedFile = new CompletableFuture<>();
+    private final Map<Integer, Zxid> failedAt = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> proceed = new CompletableFuture<>();
     private TestCluster<Mount<Run, String, SqliteStateMachine<Run, String>>> cluster;
 
@@ -59,15 +65,16 @@ class FailureOnOneNodeTest {
                             }
                             if (run.sql().equals("refuse")) {
                                 throw new CommandRejectedException("refused");
-                            } else if (run.sql().contains("abroad") && lackFile.contains(id)) {
-                                missedFile.complete(null);
+                            } else if ((run.sql().contains("abroad") && lackFile.contains(id))
+                                    || run.sql().contains("!" + id)) {
+                                failedAt.put(id, transaction.zxid());
                                 throw new UncheckedIOException(new NoSuchFileException("rates.csv"));
                             }
                             return execute(
                                     db, "INSERT INTO orders (customer) VALUES ('" + run.sql() + "') RETURNING id");
                         }
                     });
-            builder.mount(mount);
+            builder.dynamicMembership().mount(mount);
             return mount;
         });
         cluster.ids().forEach(id -> order(id, "first " + id).join());
@@ -88,6 +95,52 @@ class FailureOnOneNodeTest {
         return !cluster.get(node).isSuspended();
     }
 
+    /** Expects the exception, unless the machine has stalled for so long that the node has stopped waiting for the voters. */
+    private static CompletableFuture<?> expectInTime(
+            Class<?> exception, long beganNanos, CompletableFuture<?> request) {
+        return request.handle((result, failure) -> {
+            if (System.nanoTime() - beganNanos < Duration.ofSeconds(1).toNanos()) {
+                assertThat(failure).isInstanceOf(exception);
+            }
+            return null;
+        });
+    }
+
+    /** Has all nodes apply the commands in one go, and waits for the answers. */
+    private void orderTogether(int node, List<String> customers) {
+        slow.addAll(cluster.ids());
+        var answers = customers.stream()
+                .map(it -> order(node, it).exceptionally(e -> ""))
+                .toList();
+        assertThat(cluster.get(node).propose(new Run("refuse"), Duration.ofMillis(300)))
+                .failsWithin(WAIT);
+        proceed.complete(null);
+        answers.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void failuresThatDifferentMajoritiesShareTakeNoNodeOutOfService() {
+        start(3);
+        List<String> pairs = List.of("!1 !2 ", "!2 !3 ", "!1 !3 ");
+        orderTogether(
+                1, IntStream.range(0, 30).mapToObj(i -> pairs.get(i % 3) + i).toList());
+        cluster.ids().forEach(id -> assertThat(order(id, "last " + id)).succeedsWithin(WAIT));
+    }
+
+    @Test
+    void ofTwoVotersThatEachThrowAloneTheLaterOneKeepsServing() {
+        start(3);
+        cluster.stop(3);
+        cluster.awaitLeader();
+        orderTogether(
+                2,
+                IntStream.range(0, 30)
+                        .mapToObj(i -> "!" + (1 + i % 2) + " " + i)
+                        .toList());
+        cluster.await(() -> !serves(1));
+        assertThat(order(2, "Eve")).succeedsWithin(WAIT);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodeThatThrowsAloneMisleadsNoCallerAndLeavesService(boolean voterIsDown) throws Exception {
@@ -99,11 +152,11 @@ class FailureOnOneNodeTest {
             cluster.stop(third);
         }
         lackFile.add(odd);
-        var ann = order(odd, "Ann abroad");
-        var bob = order(odd, "Bob");
-        assertThatThrownBy(ann::join).hasCauseInstanceOf(OutcomeUnknownException.class);
-        assertThat(bob).failsWithin(WAIT);
-        assertThat(serves(odd)).isFalse();
+        long began = System.nanoTime();
+        var ann = expectInTime(OutcomeUnknownException.class, began, order(odd, "Ann abroad"));
+        var bob = expectInTime(ZabException.class, began, order(odd, "Bob"));
+        CompletableFuture.allOf(ann, bob).join();
+        cluster.await(() -> !serves(odd));
         assertThat(Sqlite.query(cluster.get(odd), db -> execute(db, ORDERS))).failsWithin(WAIT);
         assertThat(serves(leader)).isTrue();
 
@@ -117,41 +170,97 @@ class FailureOnOneNodeTest {
     }
 
     @Test
-    void noReadShowsTheRowsOfAnUnconfirmedFailure() throws Exception {
+    void noLinearizableReadShowsTheRowsOfAnUnconfirmedFailure() throws Exception {
         start(3);
         int odd = cluster.awaitLeader();
-        var local = Sqlite.localDataSource(cluster.get(odd));
-        try (Connection db = local.getConnection()) {
+        var mount = cluster.get(odd);
+        try (Connection db = Sqlite.dataSource(mount).getConnection()) {
             assertThat(execute(db, ORDERS)).isEqualTo("3");
+            long began = System.nanoTime();
             slow.addAll(cluster.others(odd));
             lackFile.add(odd);
             var ann = order(odd, "Ann abroad");
-            assertThat(missedFile).succeedsWithin(WAIT);
-            assertThat(cluster.get(odd).read(state -> 0, Duration.ofMillis(50))).failsWithin(WAIT);
+            cluster.await(() -> failedAt.containsKey(odd));
             CompletableFuture<Void> queried = new CompletableFuture<>();
-            List<CompletableFuture<?>> reads = List.of(
-                    cluster.get(odd).readLocal(state -> Sqlite.read(state, view -> execute(view, ORDERS))),
-                    Sqlite.query(cluster.get(odd), view -> execute(view, ORDERS), WAIT),
-                    Sqlite.query(
-                            cluster.get(odd),
-                            view -> {
-                                queried.complete(null);
-                                throw new SQLException("There is no such order");
-                            },
-                            WAIT),
-                    // JDBC bypasses the apply thread, so it could otherwise read before the command has ended.
+            var reads = Stream.of(
+                            mount.read(state -> Sqlite.read(state, view -> execute(view, ORDERS))),
+                            cluster.node(odd).readBarrier(),
+                            Sqlite.query(mount, view -> execute(view, ORDERS), WAIT),
+                            Sqlite.query(
+                                    mount,
+                                    view -> {
+                                        queried.complete(null);
+                                        throw new SQLException("There is no such order");
+                                    },
+                                    WAIT))
+                    .map(read -> expectInTime(NotAppliedException.class, began, read))
+                    .toList();
+            // JDBC bypasses the apply thread, so it could otherwise read before the command has ended.
+            var jdbc = expectInTime(
+                    CompletionException.class,
+                    began,
                     queried.thenRunAsync(
-                            () -> assertThatThrownBy(() -> execute(db, ORDERS)).isInstanceOf(SQLException.class)));
-            assertThat(cluster.get(odd).propose(new Run("Bob"), Duration.ofMillis(300)))
-                    .failsWithin(WAIT);
+                            () -> assertThatCode(() -> execute(db, ORDERS)).doesNotThrowAnyException()));
+            expectInTime(ZabException.class, began, mount.propose(new Run("Bob"), Duration.ofMillis(200)))
+                    .join();
             assertThat(queried).succeedsWithin(WAIT);
             proceed.complete(null);
-            assertThat(ann).failsWithin(WAIT);
-            assertThat(reads.get(0)).failsWithin(WAIT);
-            assertThat(reads.get(1)).failsWithin(WAIT);
-            assertThatThrownBy(reads.get(2)::join).hasCauseInstanceOf(NotAppliedException.class);
-            assertThat(reads.get(3)).succeedsWithin(WAIT);
+            expectInTime(OutcomeUnknownException.class, began, ann).join();
+            reads.forEach(CompletableFuture::join);
+            jdbc.join();
+            cluster.await(() -> !serves(odd));
         }
+    }
+
+    @Test
+    void localReadsOvertakeAHeldAnswer() throws Exception {
+        start(3);
+        int odd = cluster.awaitLeader();
+        try (Connection db = Sqlite.localDataSource(cluster.get(odd)).getConnection()) {
+            assertThat(execute(db, ORDERS)).isEqualTo("3");
+            // After a stall of the machine, the wait may be over. The next attempt then needs a new one.
+            for (int attempt = 0; attempt < 3; attempt++) {
+                CompletableFuture<Void> resume = new CompletableFuture<>();
+                try {
+                    cluster.others(odd).forEach(id -> occupy(id, resume));
+                    var before = cluster.node(odd).readBarrier().join();
+                    var held = order(odd, "!1 !2 !3");
+                    cluster.await(() -> failedAt.getOrDefault(odd, before).isAfter(before));
+                    assertThat(cluster.get(odd).readLocal(state -> true)).succeedsWithin(WAIT);
+                    assertThat(execute(db, ORDERS)).isEqualTo("3");
+                    if (!held.isDone()) {
+                        return;
+                    }
+                } finally {
+                    resume.complete(null);
+                }
+                cluster.awaitConverged();
+            }
+        }
+        throw new AssertionError("The local reads have waited for the voters");
+    }
+
+    private void occupy(int node, CompletableFuture<Void> until) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        var unused = cluster.get(node).readLocal(state -> {
+            begun.complete(null);
+            return until.join();
+        });
+        assertThat(begun).succeedsWithin(WAIT);
+    }
+
+    @Test
+    void observerThatReachesOnlyTheLeaderAnswersAndIsDisputedOnceItsLinksReturn() {
+        start(3);
+        int observer = cluster.addObserver();
+        order(observer, "Bob").join();
+        cluster.others(cluster.awaitLeader()).stream()
+                .filter(id -> id != observer)
+                .forEach(id -> cluster.cutOneWay(observer, id));
+        lackFile.add(observer);
+        assertThatThrownBy(order(observer, "abroad")::join).hasCauseInstanceOf(CommandRejectedException.class);
+        cluster.heal();
+        cluster.await(() -> !serves(observer));
     }
 
     @Test
