@@ -1,5 +1,5 @@
 /**
- * Decides whether this node's state is right, by comparing it with the other replicas (rules C4 to C7 and C11 to C15). Internal, and as pure as
+ * Decides whether this node's state is right, by comparing it with the other replicas (rules C4 to C7 and C11 to C16). Internal, and as pure as
  * {@code io.zab.protocol}. The log is the same on all nodes, but a state machine that is not deterministic, a bad release or a bad disk can
  * still give one of them another state.
  *
