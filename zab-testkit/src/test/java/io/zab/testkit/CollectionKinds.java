@@ -273,6 +273,12 @@ final class CollectionKinds {
                 new Kind("infinite iterable", all -> Iterables.cycle(1, 2)),
                 new Kind("infinite lazy view", all -> LazyIterate.adapt(Iterables.cycle(1, 2))),
                 new Kind("incomplete future", all -> Promise.make().future()),
+                new Kind(
+                        "long that is parsed as an int",
+                        all -> Vector.of(
+                                all.isEmpty()
+                                        ? JsonNodeFactory.instance.numberNode(1)
+                                        : JsonNodeFactory.instance.numberNode(1L))),
                 new Kind("paths", all -> Vector.of(Path.of("seats", "sold"))),
                 new Kind("multimap that contains itself", all -> {
                     var map = ArrayListMultimap.create();
