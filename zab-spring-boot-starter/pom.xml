@@ -183,6 +183,12 @@
       <version>${micrometer-tracing.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.oldest.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

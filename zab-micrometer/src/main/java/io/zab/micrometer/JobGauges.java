@@ -64,24 +64,16 @@ final class JobGauges {
     }
 
     static void bindAlerts(Meters meters, String name, Supplier<Optional<JobStatus>> status) {
-        meters.gauge(
-                "zab.jobs.runners",
-                "Instances that can run the job",
-                () -> status.get().map(job -> job.nodes().size()).orElse(0),
-                "name",
-                name);
-        meters.gauge(
-                "zab.jobs.last.failed",
-                "1 if the job's last run failed",
-                () -> status.get()
-                                .flatMap(JobStatus::lastRun)
-                                .flatMap(JobStatus.Run::outcome)
-                                .filter(JobStatus.Outcome.FAILED::equals)
-                                .isPresent()
-                        ? 1
-                        : 0,
-                "name",
-                name);
+        AlertGauge.RUNNERS.bind(
+                meters, name, () -> status.get().map(job -> job.nodes().size()).orElse(0));
+        AlertGauge.LAST_FAILED.bind(
+                meters,
+                name,
+                () -> ZabMetrics.bit(status.get()
+                        .flatMap(JobStatus::lastRun)
+                        .flatMap(JobStatus.Run::outcome)
+                        .filter(JobStatus.Outcome.FAILED::equals)
+                        .isPresent()));
     }
 
     private long running(String name) {

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An application may use any number of names, so a recipe gets its own time series only if its name is passed to the
  * constructor. All others are summed under the tag {@code name="(other)"}. A queue's depth also has the tag
  * {@code queue} with its {@linkplain Coordination#fullName full name}, as the meters of its consumers do.
+ *
+ * <p>On a node, up to {@link Overview#ENTRIES_MAX} of the cluster's queues and jobs also get the gauges that the alert rules
+ * read, whether or not they are named. Those with a problem come first. A new series may first appear in the scrape after the one that found it.
  */
 public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /** The value of the tag {@code name} for all recipes that have no time series of their own. */
@@ -82,6 +85,10 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final List<Meters> bindings = new ArrayList<>();
     private volatile @Nullable Reading latest;
 
+    private final AlertSeries alerts;
+    /** False in a client, which lacks the state, and once {@link #discoverNames} has taken over those gauges. */
+    private boolean bindsAlerts;
+
     private final DiscoveredNames foundQueues = new DiscoveredNames(this::bindFoundQueue);
     private final DiscoveredNames foundJobs = new DiscoveredNames(this::bindFoundJob);
     private volatile Set<String> foundQueueNames = Set.of();
@@ -103,6 +110,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     public RecipeMetrics(ZabNode node, Coordination recipes, Collection<String> names) {
         this(registry -> new Meters(registry, node), () -> node.status().id(), recipes, names);
         Objects.requireNonNull(node, "node");
+        bindsAlerts = true;
     }
 
     /** Creates a binder for a client, with the tags {@code zab.cluster=cluster} and {@code zab.node=client}. */
@@ -132,6 +140,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                     "The name " + OTHER + " stands for all recipes without their own metrics. Leave it out");
         }
         this.names.forEach(name -> queues.put(recipes.fullName(name), name));
+        this.alerts = new AlertSeries(recipes, queues.keySet());
     }
 
     @Override
@@ -159,6 +168,9 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         queues.forEach((queue, name) -> bindDepths(meters, name, queue));
         addedJobs.forEach(job -> bindLastSuccess(meters, job));
         bindings.add(meters);
+        if (bindsAlerts) {
+            alerts.bind(meters);
+        }
     }
 
     /** Publishes {@code zab.jobs.last.success} for one more job. Its other values stay in the sums. Idempotent. */
@@ -184,11 +196,15 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Gives up to {@link Overview#ENTRIES_MAX} of the cluster's queues and as many jobs their own time series, so that alerts
-     * work while no service runs. The given names come first, then the full and the longest queues and the first jobs by name. Call it on a
-     * node before each scrape, as the server does. Sums by the tag {@code name} do not change.
+     * Gives up to {@link Overview#ENTRIES_MAX} of the cluster's queues and as many jobs their own depth or last success.
+     * The given names come first, then the full and the longest queues and the first jobs by name. Sums by the tag {@code name} do not change.
+     *
+     * <p>The alerts do not need this method. But after its first call, only it updates the names and the queues' values in
+     * their gauges. So call it before each scrape, as the server does, or never.
      */
     public synchronized void discoverNames() {
+        bindsAlerts = false;
+        alerts.unbind();
         List<Backlog> backlogs = Backlog.of(recipes);
         Stream<String> longest = backlogs.stream()
                 .sorted(Comparator.comparing(Backlog::full)
@@ -215,27 +231,13 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         if (!queues.containsKey(queue)) {
             bindDepths(meters, OTHER, queue);
         }
-        meters.gauge(
-                "zab.queue.oldest.age",
-                "Seconds for which a message has been ready the longest",
-                () -> found(queue, RecipeMetrics::ageSeconds),
-                "queue",
-                queue);
-        meters.gauge(
-                "zab.queue.full",
-                "1 while the queue is at one of its own bounds",
-                () -> found(queue, backlog -> backlog.full() ? 1 : 0),
-                "queue",
-                queue);
+        AlertGauge.OLDEST_AGE.bind(meters, queue, () -> found(queue, AlertSeries::ageSeconds));
+        AlertGauge.FULL.bind(meters, queue, () -> found(queue, backlog -> backlog.full() ? 1 : 0));
     }
 
     private double found(String queue, ToDoubleFunction<Backlog> value) {
         Backlog backlog = foundBacklogs.get(queue);
         return backlog == null ? 0 : value.applyAsDouble(backlog);
-    }
-
-    private static double ageSeconds(Backlog backlog) {
-        return backlog.oldest() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - backlog.oldest()) / 1e3;
     }
 
     private void bindFoundJob(Meters meters, String job) {
@@ -286,6 +288,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     }
 
     private Reading reading() {
+        alerts.updateIfDue();
         Reading reading = latest;
         if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
             PeerId self = ownId.get();
@@ -330,6 +333,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /** Removes the meters from every registry. */
     @Override
     public synchronized void close() {
+        alerts.unbind();
         bindings.forEach(Meters::remove);
         bindings.clear();
         foundQueues.names().forEach(foundQueues::remove);

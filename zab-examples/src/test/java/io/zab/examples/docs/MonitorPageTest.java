@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the monitoring page, and compares the documented meters and alerts with the real meters. */
 @Timeout(120)
@@ -76,12 +77,11 @@ class MonitorPageTest {
             builder.mount(zab.mount());
             return zab;
         });
-        bind(cluster.node(1), cluster.get(1), REGISTRY);
+        new ZabMetrics(cluster.node(1)).bindTo(REGISTRY);
+        new RecipeMetrics(cluster.node(1), cluster.get(1), List.of("emails")).bindTo(REGISTRY);
+        new TlsMetrics(cluster.node(1), transport).bindTo(REGISTRY);
         cluster.get(1).job("report", Schedule.every(Duration.ofDays(1))).run(run -> {});
-        cluster.await(() -> !cluster.get(1).overview().jobs().isEmpty());
-        RecipeMetrics discovering = new RecipeMetrics(cluster.node(1), cluster.get(1), List.of("emails"));
-        discovering.bindTo(REGISTRY);
-        discovering.discoverNames();
+        cluster.await(() -> REGISTRY.scrape().contains("zab_jobs_runners"));
         new BackupMetrics(cluster.node(1), () -> Duration.ZERO, () -> Duration.ZERO).bindTo(REGISTRY);
         new TemplateMetrics(cluster.node(1), () -> 0, () -> 0, () -> 0).bindTo(REGISTRY);
         new KvLimit(new KvStore(), () -> 0).bindTo(REGISTRY, cluster.node(1).status());
@@ -159,6 +159,30 @@ class MonitorPageTest {
                                     && sample.contains(label)
                                     && sample.contains("zab_cluster="));
                 });
+    }
+
+    @Test
+    void plainJavaExamplesServeEveryRuleForAnEmbeddedNode(@TempDir Path directory) {
+        Properties settings = new Properties();
+        settings.putAll(Map.of(
+                "zab.standalone",
+                true,
+                "zab.data-dir",
+                directory.resolve("data"),
+                "zab.backup.dir",
+                directory.resolve("backups")));
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        try (Zab zab = Zab.start(settings)) {
+            bind(zab.node(), zab.coordination(), registry);
+            new BackupMetrics(zab.node(), zab::backupAge, zab::backupOverdue).bindTo(registry);
+            zab.job("report", Schedule.every(Duration.ofDays(1))).run(run -> {});
+
+            SELECTOR.matcher(alerts)
+                    .results()
+                    .map(selector -> selector.group(1))
+                    .filter(name -> !name.matches("zab_(cluster|(kv|http|clients|template|zookeeper)_.*)"))
+                    .forEach(name -> cluster.await(name, () -> registry.scrape().contains("\n" + name + "{")));
+        }
     }
 
     @Test

@@ -1,0 +1,70 @@
+package io.zab.spring;
+
+import static io.zab.spring.Contexts.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.zab.Codec;
+import io.zab.embedded.Zab;
+import io.zab.recipes.queue.QueueOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.autoconfigure.metrics.MetricsAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.metrics.export.prometheus.PrometheusMetricsExportAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+
+@Tag("integration")
+class AlertRulesTest {
+    /** Only a server has the key-value store, the HTTP API and the port for clients. */
+    private static final Pattern METER = Pattern.compile("zab_(?!cluster\\b|kv_|http_|clients_)\\w+");
+
+    record Billing() {
+        @ZabScheduled(name = "billing", fixedDelay = "1h")
+        void run() {
+            throw new IllegalStateException("the password has expired");
+        }
+    }
+
+    @Test
+    void everyRuleForAnEmbeddedNodeFindsItsSeries(@TempDir Path directory) throws IOException {
+        List<String> meters = METER.matcher(Files.readString(Path.of("../docs/operate/alerts.yaml")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        Contexts.singleNode(directory)
+                .withConfiguration(AutoConfigurations.of(
+                        MetricsAutoConfiguration.class, PrometheusMetricsExportAutoConfiguration.class))
+                .withPropertyValues(
+                        "zab.backup.dir=" + directory.resolve("backups"),
+                        "zab.zookeeper.enabled=true",
+                        "zab.zookeeper.bind-port=0")
+                .withBean(Billing.class)
+                .run(context -> {
+                    var registry = context.getBean(PrometheusMeterRegistry.class);
+                    context.getBean(Zab.class)
+                            .queue(
+                                    "emails",
+                                    Codec.strings(),
+                                    QueueOptions.defaults().maxMessages(1))
+                            .offer("a")
+                            .get();
+
+                    for (String sample :
+                            List.of("zab_jobs_last_failed.*billing.* 1.0", "zab_queue_full.*emails.* 1.0")) {
+                        await(sample, () -> registry.scrape().lines().anyMatch(line -> line.matches(sample)));
+                    }
+                    assertThat(registry.scrape()
+                                    .lines()
+                                    .map(line -> line.replaceFirst("\\W.*", ""))
+                                    .distinct())
+                            .containsAll(meters);
+                });
+    }
+}
