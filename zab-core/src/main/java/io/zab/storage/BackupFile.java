@@ -9,6 +9,7 @@ import io.zab.storage.disk.NewFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -77,7 +78,7 @@ public final class BackupFile implements AutoCloseable {
         if (!Files.isDirectory(path)) {
             return "is not a file but a pipe or device. Save the backup in a file first";
         }
-        return Files.exists(path.resolve(Identity.NAME)) || Files.exists(path.resolve(MetaFile.NAME))
+        return isDataDirectory(path)
                 ? "is not a file but a data directory. Salvage it to get a backup"
                 : "is not a file but a directory. Give the path of the backup in it";
     }
@@ -109,6 +110,19 @@ public final class BackupFile implements AutoCloseable {
         return end.getInt(Integer.BYTES)
                 == SnapshotFormat.chunkChecksum(
                         claimedZxid(file), chunks, 0, end.array(), SnapshotFormat.CHUNK_HEAD_BYTES);
+    }
+
+    /** Whether the folder has the files of a node. */
+    public static boolean isDataDirectory(Path folder) {
+        return Files.isRegularFile(folder.resolve(Identity.NAME)) || Files.isRegularFile(folder.resolve(MetaFile.NAME));
+    }
+
+    /** Whether the file has a backup's first bytes. */
+    public static boolean startsLikeBackup(Path path) throws IOException {
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] start = in.readNBytes(ForeignFile.BACKUP.length());
+            return new String(start, StandardCharsets.ISO_8859_1).equals(ForeignFile.BACKUP);
+        }
     }
 
     /** Whether the file has the name of a snapshot in a data directory. */

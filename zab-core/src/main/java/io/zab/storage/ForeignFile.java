@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Recognises the files that are commonly given in place of a backup, by their first bytes. */
 final class ForeignFile {
     private static final int START_BYTES = 4100;
-    private static final String BACKUP = "ZSN";
+    static final String BACKUP = "ZSN";
     private static final String INCOMPLETE = "is not a complete backup: ";
     private static final String DOWNLOAD =
             ". Read it, correct the address or credentials, and download the backup again";

@@ -68,8 +68,10 @@ abstract class ProductionPage {
     void loseAllDisksAndRestore() throws Exception {
         processes.killAll();
         run("rm -r data");
-        String zxid = run(block("backup=")).replaceFirst("(?s).*the state up to (\\d+:\\d+).*", "$1");
-        run(block("backup=") + block("zab restore").replace("7:12", zxid));
+        var listed = Pattern.compile("(\\S+) is intact: the state up to (\\d+:\\d+)")
+                .matcher(run(block("zab check-backup")));
+        assertThat(listed.find()).isTrue();
+        run(block("zab restore").replace("7:12", listed.group(2)).replace("FILE", listed.group(1)));
         editSettings("ZAB_CLUSTER=default", "ZAB_CLUSTER=seats-2");
     }
 

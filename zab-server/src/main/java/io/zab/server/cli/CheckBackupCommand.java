@@ -2,22 +2,32 @@ package io.zab.server.cli;
 
 import io.zab.Backups;
 import io.zab.Zxid;
+import io.zab.server.cli.BackupSurvey.Backup;
+import io.zab.server.cli.BackupSurvey.Cluster;
 import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import io.zab.storage.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine;
 
 /** The {@code check-backup} command. */
 @CommandLine.Command(
         name = "check-backup",
         description = "Verify all checksums of a backup file and print its zxid, without changing it."
-                + " Exits with 1 if the file cannot be restored.")
+                + " Exits with 1 if the file cannot be restored."
+                + " Given a folder, list the latest intact backup of each cluster and all damaged files,"
+                + " and exit with 1 if none is intact.")
 final class CheckBackupCommand extends Command {
-    @CommandLine.Option(names = "--from", required = true, paramLabel = "FILE", description = "The backup.")
+    @CommandLine.Option(
+            names = "--from",
+            required = true,
+            paramLabel = "PATH",
+            description = "The backup, or a folder with backups at any depth.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path from;
 
@@ -27,13 +37,74 @@ final class CheckBackupCommand extends Command {
 
     @Override
     protected int run() throws IOException {
-        Zxid zxid = Backups.verify(nonEmpty("--from", from));
+        return Files.isDirectory(nonEmpty("--from", from)) && !BackupFile.isDataDirectory(from)
+                ? checkFolder()
+                : checkFile();
+    }
+
+    private int checkFile() throws IOException {
+        Zxid zxid = Backups.verify(from);
         long bytes = Files.size(from);
         terminal.out()
                 .println(
                         json
                                 ? Json.write(Json.object("zxid", zxid, "file", from.toString(), "bytes", bytes))
-                                : from + " is intact: the state up to " + zxid + ", " + bytes + " bytes");
+                                : describe(from, zxid, bytes));
         return ExitStatus.DONE;
+    }
+
+    private static String describe(Path file, Zxid zxid, long bytes) {
+        return file + " is intact: the state up to " + zxid + ", " + bytes + " bytes";
+    }
+
+    private int checkFolder() throws IOException {
+        BackupSurvey survey = BackupSurvey.of(from);
+        if (json) {
+            printJson(survey);
+        } else {
+            printText(survey);
+        }
+        if (survey.clusters().isEmpty()) {
+            terminal.err()
+                    .println(from
+                            + " holds no intact backup. Check the path and the mount, and unpack any compressed files");
+            return ExitStatus.FAILED;
+        }
+        return ExitStatus.DONE;
+    }
+
+    private void printText(BackupSurvey survey) {
+        List<Cluster> clusters = survey.clusters();
+        for (Cluster cluster : clusters) {
+            Backup latest = cluster.latest();
+            terminal.out().println("cluster " + latest.clusterId() + ", latest of " + cluster.intact() + " intact:");
+            terminal.out()
+                    .println("  " + Terminal.escapeControls(describe(latest.file(), latest.zxid(), latest.bytes())));
+        }
+        survey.damaged()
+                .values()
+                .forEach(problem -> terminal.out().println("damaged: " + Terminal.escapeControls(problem)));
+        if (clusters.size() > 1) {
+            terminal.out()
+                    .println(
+                            "These backups are from " + clusters.size()
+                                    + " clusters. Choose the one that had your data."
+                                    + " A later time or a higher position may belong to a drill, or to an empty cluster that formed after the loss.");
+        }
+    }
+
+    private void printJson(BackupSurvey survey) {
+        var clusters = survey.clusters().stream()
+                .map(cluster -> Json.object(
+                        "clusterId", cluster.latest().clusterId(),
+                        "zxid", cluster.latest().zxid(),
+                        "file", cluster.latest().file().toString(),
+                        "bytes", cluster.latest().bytes(),
+                        "intact", cluster.intact()))
+                .toList();
+        var damaged = survey.damaged().entrySet().stream()
+                .map(each -> Json.object("file", each.getKey().toString(), "error", each.getValue()))
+                .toList();
+        terminal.out().println(Json.write(Json.object("clusters", clusters, "damaged", damaged)));
     }
 }
