@@ -12,6 +12,7 @@ import io.zab.testkit.internal.ReorderWarning;
 import io.zab.testkit.internal.Replica;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -67,6 +68,7 @@ final class IndexedSeats implements TypedStateMachine<Long, Boolean> {
     static void checkInSimulator(Function<List<Long>, Object> indexer, Restore restore) {
         Simulation.typed(Codec.longs(), () -> new IndexedSeats(indexer, restore))
                 .commands(random -> SEATS.get(random.nextInt(SEATS.size())))
+                .options(options -> options.shrinkFor(Duration.ZERO))
                 .build()
                 .run(1);
     }
