@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.collect.AsciiOutput;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -126,6 +127,11 @@ final class ValueCodecs {
         if (out instanceof ByteOutput bytes && bytes.tryWriteString(value)) {
             return;
         }
+        if (out instanceof AsciiOutput stream && isAscii(value)) {
+            stream.writeInt(value.length());
+            stream.writeAscii(value);
+            return;
+        }
         for (int at = 0; at < value.length(); at++) {
             // getBytes would silently replace an unpaired surrogate with a question mark.
             if (Character.isSurrogate(value.charAt(at))
@@ -135,6 +141,15 @@ final class ValueCodecs {
             }
         }
         writeBytes(value.getBytes(StandardCharsets.UTF_8), out);
+    }
+
+    private static boolean isAscii(String value) {
+        for (int at = 0; at < value.length(); at++) {
+            if (value.charAt(at) > 0x7F) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void writeBytes(byte[] value, DataOutput out) throws IOException {

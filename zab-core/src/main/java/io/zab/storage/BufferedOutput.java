@@ -1,8 +1,10 @@
 package io.zab.storage;
 
+import io.zab.collect.AsciiOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -10,7 +12,7 @@ import java.util.Objects;
  * no lock for numbers of several bytes, which {@link DataOutputStream} cannot write from several threads anyway. Arrays and single
  * bytes are written under the buffer's lock, so a parallel stream may write each row with one call.
  */
-public class BufferedOutput extends DataOutputStream {
+public class BufferedOutput extends AsciiOutput {
     private final Object lock = out;
 
     public BufferedOutput(OutputStream destination) {
@@ -23,6 +25,14 @@ public class BufferedOutput extends DataOutputStream {
         synchronized (lock) {
             out.write(bytes, offset, length);
             written = (int) Math.min(Integer.MAX_VALUE, (long) written + length);
+        }
+    }
+
+    @Override
+    public void writeAscii(String text) throws IOException {
+        synchronized (lock) {
+            ((Buffer) out).writeAscii(text);
+            written = (int) Math.min(Integer.MAX_VALUE, (long) written + text.length());
         }
     }
 
@@ -56,6 +66,16 @@ public class BufferedOutput extends DataOutputStream {
             }
             System.arraycopy(bytes, offset, buffer, size, length);
             size += length;
+        }
+
+        @SuppressWarnings("deprecation") // This form of getBytes is exact for ASCII, and needs no array of its own.
+        void writeAscii(String text) throws IOException {
+            if (text.length() >= buffer.length - size) {
+                write(text.getBytes(StandardCharsets.US_ASCII));
+                return;
+            }
+            text.getBytes(0, text.length(), buffer, size);
+            size += text.length();
         }
 
         private void drain() throws IOException {

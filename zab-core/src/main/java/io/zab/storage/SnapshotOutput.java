@@ -13,8 +13,8 @@ import java.util.Arrays;
  */
 final class SnapshotOutput extends OutputStream {
     private static final int FIRST_BYTES = 4096;
-    /** Fsync at this interval. One fsync of gigabytes at the end would stall the log on the same disk. */
-    private static final long SYNC_BYTES = 32 << 20;
+    /** Fsync at this interval. The log's fsync on the same disk can wait until all of these bytes are written. */
+    private static final long SYNC_BYTES = 4 << 20;
 
     private static final int MAX_BYTES = SnapshotFormat.CHUNK_HEAD_BYTES + SnapshotFormat.CHUNK_BYTES;
 

@@ -195,6 +195,25 @@ class SnapshotTest {
     }
 
     @Test
+    void largeSnapshotIsSyncedInSmallSteps() throws IOException {
+        List<String> calls = new ArrayList<>();
+        DiskFile file = (DiskFile) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (proxy, method, arguments) -> {
+                    calls.add(method.getName());
+                    return null;
+                });
+        Disk opensIt = (Disk) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> file);
+        SnapshotOutput out = new SnapshotOutput(opensIt, "snapshots/x.written", header(z(1, 6)));
+
+        for (int step = 0; step < 3; step++) {
+            calls.clear();
+            out.write(new byte[4 << 20]);
+            assertThat(calls).containsOnlyOnce("sync");
+        }
+    }
+
+    @Test
     void replacedSnapshotStaysReadableUntilClosed() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 3), Zxid.NONE);
