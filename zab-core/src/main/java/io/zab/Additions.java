@@ -52,7 +52,7 @@ final class Additions {
             return ByteInput.decode(layout, bytes);
         }
         ByteInput in = new ByteInput(bytes);
-        in.skipBytes(MARKER.length);
+        in.readFully(new byte[MARKER.length]);
         T value = new Stored(strict).read(layout, in);
         requireEnd(in.available(), bytes.length);
         return value;

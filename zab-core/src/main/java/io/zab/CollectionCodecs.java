@@ -63,7 +63,7 @@ final class CollectionCodecs {
                 Entry<T, T> entry = Entry.of(elements, present(element, "set"), element, scratch);
                 entries.add(entry);
                 headerBytes += entry.bytesWithHeader();
-                if (headerBytes > runBytes(out)) {
+                if (headerBytes > 0 && headerBytes > runBytes(out)) {
                     entries.clear();
                     writeInRuns(set, out);
                     return;
@@ -111,7 +111,7 @@ final class CollectionCodecs {
                         Entry.of(keys, present(each.getKey(), "map"), present(each.getValue(), "map"), scratch);
                 entries.add(entry);
                 headerBytes += entry.bytesWithHeader();
-                if (headerBytes > runBytes(out)) {
+                if (headerBytes > 0 && headerBytes > runBytes(out)) {
                     entries.clear();
                     writeInRuns(map, out);
                     return;
