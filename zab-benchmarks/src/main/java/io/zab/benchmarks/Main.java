@@ -2,6 +2,7 @@ package io.zab.benchmarks;
 
 import io.zab.benchmarks.clients.ClientsCommand;
 import io.zab.benchmarks.heap.HeapCommand;
+import io.zab.benchmarks.heap.PauseCommand;
 import io.zab.benchmarks.idle.IdleCommand;
 import io.zab.benchmarks.jobs.JobsCommand;
 import io.zab.benchmarks.load.Timing;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Option;
             ZookeeperCommand.class,
             ClientsCommand.class,
             IdleCommand.class,
-            HeapCommand.class
+            HeapCommand.class,
+            PauseCommand.class
         },
         showDefaultValues = true,
         sortOptions = false,

@@ -1,0 +1,84 @@
+package io.zab.benchmarks.heap;
+
+import com.google.gson.Gson;
+import io.zab.benchmarks.heap.PauseNode.Round;
+import io.zab.benchmarks.heap.SeatsState.Form;
+import io.zab.benchmarks.support.ChildJvm;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Figures;
+import io.zab.benchmarks.support.MarkdownTable;
+import io.zab.benchmarks.support.Options;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code pause} command. It runs a {@link PauseNode} for each size and form of the state. */
+@Command(
+        name = "pause",
+        description = "Measures the longest write during a snapshot, with a copied and with an immutable map.",
+        showDefaultValues = true)
+public final class PauseCommand implements Callable<Integer> {
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Option(names = "--entries", split = ",", description = "The sizes of the map.")
+    private List<Integer> entries = List.of(1_000_000, 5_000_000);
+
+    @Option(names = "--snapshots", description = "The number of snapshots for each row.")
+    private int snapshots = 7;
+
+    @Option(names = "--jvm-option", description = "An option of the node's JVM. Any use replaces all defaults.")
+    private List<String> jvmOptions = List.of("-Xms3g", "-Xmx3g", "-XX:+UseG1GC");
+
+    @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
+    private Path directory = Path.of("target", "benchmark-data");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean help;
+
+    @Override
+    public Integer call() throws Exception {
+        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        Options.rejectThoseOfParent(commandLine);
+        Options.positive(commandLine, "--snapshots", snapshots);
+        entries.forEach(size -> Options.positive(commandLine, "--entries", size));
+        DataDirectory data = new DataDirectory(commandLine, directory);
+        MarkdownTable table = new MarkdownTable(
+                2,
+                "Entries | Form | Longest write, ms | Garbage collection in that write, ms | Longest write after the snapshot, ms | Snapshot, ms");
+        for (int size : entries) {
+            for (Form form : Form.values()) {
+                List<Round> rounds = data.inSubdirectory(folder -> measure(form, size, folder));
+                table.add(
+                        String.format(Locale.ROOT, "%,d", size),
+                        form.name().toLowerCase(Locale.ROOT),
+                        Figures.spread(rounds, round -> round.during().millis()),
+                        Figures.spread(rounds, round -> round.during().collectionMillis()),
+                        Figures.spread(rounds, round -> round.without().millis()),
+                        Figures.number(Figures.median(rounds, Round::snapshotMillis)));
+            }
+        }
+        commandLine.getOut().printf("%s%n%n%s", data.describeMachine(), table).flush();
+        return 0;
+    }
+
+    private List<Round> measure(Form form, int size, Path folder) throws Exception {
+        List<String> arguments =
+                List.of(form.name(), String.valueOf(size), String.valueOf(snapshots), folder.toString());
+        try (ChildJvm node = new ChildJvm(jvmOptions, PauseNode.class, arguments)) {
+            return List.of(new Gson().fromJson(node.receive(PauseNode.DEADLINE), Round[].class));
+        }
+    }
+}

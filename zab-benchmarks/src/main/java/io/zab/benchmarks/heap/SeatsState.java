@@ -1,0 +1,103 @@
+package io.zab.benchmarks.heap;
+
+import io.zab.Codec;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.pcollections.TreePMap;
+
+/** The manual's two forms of a map of seats. A command books a range of seats, and returns the size of the map. */
+abstract class SeatsState implements TypedStateMachine<SeatsState.Book, Integer> {
+    record Book(int first, int count) {}
+
+    record State(Map<String, String> guests) {}
+
+    record Seat(String name, String guest) {}
+
+    enum Form {
+        COPYING,
+        IMMUTABLE;
+
+        SeatsState create() {
+            return this == COPYING ? new Copying() : new Immutable();
+        }
+    }
+
+    abstract void put(String seat, String guest);
+
+    abstract int size();
+
+    @Override
+    public Integer apply(Book book, Transaction transaction) {
+        for (int i = book.first(); i < book.first() + book.count(); i++) {
+            put("seat-" + i, "guest-" + i);
+        }
+        return size();
+    }
+
+    private static final class Copying extends SeatsState {
+        private final TreeMap<String, String> guests = new TreeMap<>();
+
+        @Override
+        void put(String seat, String guest) {
+            guests.put(seat, guest);
+        }
+
+        @Override
+        int size() {
+            return guests.size();
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            State copy = new State(new TreeMap<>(guests));
+            return out -> Codec.records(State.class).write(copy, out);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            guests.clear();
+            guests.putAll(Codec.records(State.class).read(in).guests());
+        }
+    }
+
+    private static final class Immutable extends SeatsState {
+        private static final Codec<Seat> SEAT = Codec.records(Seat.class);
+
+        private TreePMap<String, Seat> seats = TreePMap.empty();
+
+        @Override
+        void put(String seat, String guest) {
+            seats = seats.plus(seat, new Seat(seat, guest));
+        }
+
+        @Override
+        int size() {
+            return seats.size();
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            var view = seats;
+            return out -> {
+                out.writeInt(view.size());
+                for (Seat seat : view.values()) {
+                    SEAT.write(seat, out);
+                }
+            };
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            seats = TreePMap.empty();
+            for (int left = in.readInt(); left > 0; left--) {
+                Seat seat = SEAT.read(in);
+                seats = seats.plus(seat.name(), seat);
+            }
+        }
+    }
+}
