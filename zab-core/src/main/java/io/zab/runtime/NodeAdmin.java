@@ -119,7 +119,10 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
         return backups.start(
-                Objects.requireNonNull(file, "file"), Objects.requireNonNull(deadline, "deadline"), admission::admit);
+                Objects.requireNonNull(file, "file"),
+                Objects.requireNonNull(deadline, "deadline"),
+                admission::admit,
+                admission::isDiskLow);
     }
 
     @Override

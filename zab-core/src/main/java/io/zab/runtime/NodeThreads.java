@@ -120,6 +120,8 @@ final class NodeThreads {
         await(log, end, end, left);
         await(apply, interruptAt, end, left);
         machines.threads().forEach(thread -> await(thread, interruptAt, end, left));
+        long writersEnd = since + (INTERRUPT_NANOS + END_NANOS) / 2;
+        machines.backups().writers().forEach(thread -> await(thread, writersEnd, writersEnd, left));
         // All callbacks have been posted by now, unless the state machine is hanging.
         if (callbacks.isCurrent()) {
             RuntimeMark.CLOSED_BY_A_CALLBACK.hit();

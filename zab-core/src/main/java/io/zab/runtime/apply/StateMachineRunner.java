@@ -14,6 +14,7 @@ import io.zab.runtime.mount.StateMachineFailure;
 import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Checkpoint;
 import io.zab.storage.Store;
+import io.zab.storage.ViewOutput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,23 +108,28 @@ public final class StateMachineRunner {
 
     /** Captures the state. A failure only makes the view throw, so that the node goes on (rule D9). The caller closes the group. */
     public Snapshot copy(OpenViews.Group group) {
-        return capture(() -> machines.snapshot(group), false);
+        return copy(group, UnaryOperator.identity());
     }
 
-    /** Like {@link #copy}, for {@link OnDiskState#integrityCheck}. The view writes nothing. */
-    public Snapshot integrityCheck(OpenViews.Group group) {
+    /** Like {@link #copy(OpenViews.Group)}, but lets the caller wrap the database's part. */
+    public Snapshot copy(OpenViews.Group group, UnaryOperator<Snapshot> databasePart) {
+        return capture(() -> machines.snapshot(group, databasePart), false);
+    }
+
+    /** Like {@link #copy}, for {@link OnDiskState#integrityCheck}. The view writes nothing, and is null without a database. */
+    public @Nullable Snapshot integrityCheck(OpenViews.Group group, ViewOutput.Check wanted) {
         for (MountTable.Machine machine : machines.machines(true)) {
             if (machine.state() instanceof OnDiskState state) {
                 Snapshot check = capture(() -> group.add(state.integrityCheck()), false);
                 return unused -> check.writeTo(new DataOutputStream(new OutputStream() {
                     @Override
                     public void write(int progress) throws IOException {
-                        group.requireNotCancelled();
+                        wanted.run();
                     }
                 }));
             }
         }
-        return out -> {};
+        return null;
     }
 
     /** Like {@link #copy}, for the node's own snapshot or checkpoint. */

@@ -26,12 +26,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One online backup. A thread takes a view with a linearizable read and writes it. A second thread enforces the
- * deadline, because the disk or the application's {@code writeTo} may hang.
+ * One online backup. The writer takes {@link BackupViews} with a linearizable read, and makes all calls to the backup's disk.
+ * A second thread enforces the deadline, because the disk or the application's {@code writeTo} may hang.
  */
 final class BackupJob {
     /** A read that misses its deadline says why, so it gets this much longer to report that. */
@@ -43,8 +45,9 @@ final class BackupJob {
     private final Duration deadline;
     private final long deadlineNanos;
     private final long reserveBytes;
+    private final BooleanSupplier diskLow;
     private final OpenViews openViews;
-    private final Function<OpenViews.Group, CompletableFuture<@Nullable View>> read;
+    private final Function<BackupViews, CompletableFuture<@Nullable View>> read;
     private final Callbacks callbacks;
     private final NodeLog log;
     private final NodeMetrics.Span span;
@@ -56,6 +59,7 @@ final class BackupJob {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean reading;
     private volatile boolean writing = true;
+    private volatile List<Thread> viewThreads = List.of();
 
     /** Whether a restore has cancelled a view. Confined to the writer. */
     private boolean restarted;
@@ -65,14 +69,16 @@ final class BackupJob {
             Duration deadline,
             long deadlineNanos,
             long reserveBytes,
+            BooleanSupplier diskLow,
             OpenViews openViews,
-            Function<OpenViews.Group, CompletableFuture<@Nullable View>> read,
+            Function<BackupViews, CompletableFuture<@Nullable View>> read,
             Callbacks callbacks,
             NodeLog log) {
         this.file = file;
         this.deadline = deadline;
         this.deadlineNanos = deadlineNanos;
         this.reserveBytes = reserveBytes;
+        this.diskLow = diskLow;
         this.openViews = openViews;
         this.read = read;
         this.callbacks = callbacks;
@@ -97,8 +103,20 @@ final class BackupJob {
         return future;
     }
 
-    List<Thread> threads() {
-        return List.of(writer, timer);
+    Thread writer() {
+        return writer;
+    }
+
+    Stream<Thread> otherThreads() {
+        return Stream.concat(Stream.of(timer), viewThreads.stream());
+    }
+
+    /** Whether this backup competes with a new one. Once it has failed and released its views, it only occupies its directory. */
+    boolean competesWith(Path other) {
+        boolean sameDirectory = file.toAbsolutePath()
+                .resolveSibling("")
+                .equals(other.toAbsolutePath().resolveSibling(""));
+        return writing && (sameDirectory || isWanted() || viewThreads.stream().anyMatch(Thread::isAlive));
     }
 
     /** Whether the writer still holds its view or file. It may do so after the future has failed. */
@@ -106,7 +124,7 @@ final class BackupJob {
         return writing;
     }
 
-    /** Fails the future, unless it has an outcome. The writer then stops at its next write. Any thread. */
+    /** Fails the future, unless it has an outcome. The views and the writer then stop at their next write. Any thread. */
     void fail(Throwable cause) {
         decide(cause, () -> callbacks.fail(future, cause));
     }
@@ -161,7 +179,7 @@ final class BackupJob {
     private Zxid write() throws IOException, ExecutionException, InterruptedException {
         while (true) {
             OpenViews.Group views = openViews.newGroup();
-            try (views) {
+            try {
                 return write(views);
             } catch (IOException | RuntimeException e) {
                 if (!views.isCancelled()) {
@@ -173,25 +191,26 @@ final class BackupJob {
         }
     }
 
-    private Zxid write(OpenViews.Group views) throws IOException, ExecutionException, InterruptedException {
-        try (NewFile target = NewFile.create(file)) {
+    private Zxid write(OpenViews.Group group) throws IOException, ExecutionException, InterruptedException {
+        // The views close first, because deleting the file may hang.
+        try (NewFile target = NewFile.create(file);
+                BackupViews views = new BackupViews(group, this::requireWanted, new LowDiskLimit(diskLow), log)) {
+            viewThreads = views.threads();
             View view = takeView(views);
+            views.start();
             BackupFile.write(
                     target,
                     view.header(),
                     view.format(),
                     view.state(),
-                    () -> {
-                        requireWanted();
-                        views.requireNotCancelled();
-                    },
+                    views::requireWanted,
                     () -> requireSpace(target));
             target.publish();
             return view.header().zxid();
         }
     }
 
-    private View takeView(OpenViews.Group views) throws IOException, ExecutionException, InterruptedException {
+    private View takeView(BackupViews views) throws IOException, ExecutionException, InterruptedException {
         reading = true;
         View view = await(read.apply(views));
         while (view == null) {
@@ -231,8 +250,12 @@ final class BackupJob {
         }
     }
 
+    private boolean isWanted() {
+        return !decided.get() && !future.isDone();
+    }
+
     private void requireWanted() throws IOException {
-        if (decided.get() || future.isDone()) {
+        if (!isWanted()) {
             throw new IOException("the backup was abandoned");
         }
     }

@@ -10,7 +10,6 @@ import io.zab.concurrent.ZabFuture;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.runtime.apply.StateMachineRunner;
-import io.zab.runtime.mount.OpenViews;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
@@ -21,12 +20,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node's backups, bounds their number, and ends them when the node stops. Thread-safe. */
 public final class OnlineBackups {
-    /** Each backup has two threads and keeps a view of the state in memory. */
+    /** Each backup has up to five threads and keeps a view of the state in memory. */
     private static final int RUNNING_MAX = 4;
+
+    /** This includes the writers of failed backups, which hang until their disk answers. */
+    private static final int WRITERS_MAX = 16;
 
     static final String NOT_WRITTEN = "No backup was written: ";
 
@@ -58,9 +61,10 @@ public final class OnlineBackups {
         this.reserveBytes = reserveBytes;
     }
 
-    public synchronized CompletableFuture<Zxid> start(Path file, Duration deadline, Admission admission) {
-        jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
-        ZabException refusal = refusal(deadline);
+    public synchronized CompletableFuture<Zxid> start(
+            Path file, Duration deadline, Admission admission, BooleanSupplier diskLow) {
+        jobs.removeIf(job -> !job.writer().isAlive() && job.otherThreads().noneMatch(Thread::isAlive));
+        ZabException refusal = refusal(file, deadline);
         if (refusal != null) {
             scope.log().metrics().beginBackup().end(refusal);
             return ZabFuture.failed(refusal);
@@ -71,6 +75,7 @@ public final class OnlineBackups {
                 deadline,
                 until,
                 reserveBytes,
+                diskLow,
                 runner.views(),
                 views -> admission.admit(
                         new PendingRead<@Nullable View>(
@@ -83,7 +88,7 @@ public final class OnlineBackups {
         return job.future();
     }
 
-    private @Nullable ZabException refusal(Duration deadline) {
+    private @Nullable ZabException refusal(Path file, Duration deadline) {
         if (closed) {
             return closedException();
         }
@@ -91,14 +96,18 @@ public final class OnlineBackups {
             return new DeadlinePassedException(
                     NOT_WRITTEN + "the deadline of " + Nanos.millis(deadline) + " ms had already passed");
         }
-        return jobs.stream().filter(BackupJob::isWriting).count() < RUNNING_MAX
+        if (jobs.stream().filter(BackupJob::isWriting).count() >= WRITERS_MAX) {
+            return new OverloadedException(
+                    NOT_WRITTEN + WRITERS_MAX + " earlier backups still wait for their disks. Check those disks");
+        }
+        return jobs.stream().filter(job -> job.competesWith(file)).count() < RUNNING_MAX
                 ? null
                 : new OverloadedException(
                         NOT_WRITTEN + RUNNING_MAX + " backups are being written. Retry when they have ended");
     }
 
     /** Takes the view, or returns null if the bootstrap has not been applied yet. Apply thread, between two batches. */
-    private @Nullable View capture(OpenViews.Group views) {
+    private @Nullable View capture(BackupViews views) {
         if (!runner.skipped().isEmpty()) {
             throw new ZabException(NOT_WRITTEN + runner.skipped().describe() + ". Take the backup on a voter");
         }
@@ -106,12 +115,8 @@ public final class OnlineBackups {
         if (header == null) {
             return null;
         }
-        Snapshot state = runner.copy(views);
-        Snapshot check = runner.integrityCheck(views);
-        return new View(header, runner.snapshotFormat(), out -> {
-            state.writeTo(out);
-            check.writeTo(out);
-        });
+        Snapshot state = views.capture(runner);
+        return new View(header, runner.snapshotFormat(), state);
     }
 
     private NodeClosedException closedException() {
@@ -129,8 +134,13 @@ public final class OnlineBackups {
         running.forEach(job -> job.fail(closedException()));
     }
 
-    /** Returns the threads that may still be running. */
+    /** Returns the threads that may still be running, except the {@link #writers}. */
     public synchronized List<Thread> threads() {
-        return jobs.stream().flatMap(job -> job.threads().stream()).toList();
+        return jobs.stream().flatMap(BackupJob::otherThreads).toList();
+    }
+
+    /** Returns the threads that call the backups' disks. Do not interrupt one: that closes its file, and so waits for a disk that hangs. */
+    public synchronized List<Thread> writers() {
+        return jobs.stream().map(BackupJob::writer).toList();
     }
 }

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -271,13 +272,22 @@ public final class MountTable {
      * machine does. If it throws, it closes the group.
      */
     public @Nullable Snapshot snapshot(OpenViews.Group group) {
+        return snapshot(group, UnaryOperator.identity());
+    }
+
+    /** Like {@link #snapshot(OpenViews.Group)}, but lets the caller wrap the database's part, with its framing. */
+    public @Nullable Snapshot snapshot(OpenViews.Group group, UnaryOperator<Snapshot> databasePart) {
         try {
             database.commit();
             if (snapshotFormat() == 1) {
                 Snapshot view = application.snapshot();
-                return view == null ? null : watcher.apply(0, group.add(view));
+                if (view == null) {
+                    return null;
+                }
+                Snapshot watched = watcher.apply(0, group.add(view));
+                return databaseMount == 0 ? databasePart.apply(watched) : watched;
             }
-            return takeSections(group, null);
+            return takeSections(group, null, databasePart);
         } catch (Throwable t) {
             group.closeInBackground();
             throw t;
@@ -299,7 +309,7 @@ public final class MountTable {
         try {
             MountedDatabase.Reference reference = folder.get();
             Checkpoint head = new Checkpoint(databaseMount, reference.folder(), Math.max(2, snapshotFormat()));
-            Snapshot sections = takeSections(group, reference.sync());
+            Snapshot sections = takeSections(group, reference.sync(), UnaryOperator.identity());
             return out -> {
                 head.write(out);
                 sections.writeTo(out);
@@ -311,7 +321,8 @@ public final class MountTable {
     }
 
     /** @param databaseView replaces the database's snapshot, unless it is null */
-    private Snapshot takeSections(OpenViews.Group group, @Nullable Snapshot databaseView) {
+    private Snapshot takeSections(
+            OpenViews.Group group, @Nullable Snapshot databaseView, UnaryOperator<Snapshot> databasePart) {
         int replaced = databaseView == null ? MountedDatabase.NO_MOUNT : databaseMount;
         Map<MountVersion, Snapshot> views = new LinkedHashMap<>();
         if (application.hasSection()) {
@@ -324,7 +335,11 @@ public final class MountTable {
             Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null");
             views.put(version, group.add(view));
         }
-        views.replaceAll((version, view) -> version.id() == replaced ? view : watcher.apply(version.id(), view));
+        views.replaceAll((version, view) -> {
+            Snapshot section =
+                    SnapshotSection.framed(version.id() == replaced ? view : watcher.apply(version.id(), view));
+            return version.id() == databaseMount ? databasePart.apply(section) : section;
+        });
         Snapshot omitted = skipped.snapshot();
         Snapshot kinds = application.snapshotKinds();
         return out -> {
@@ -332,9 +347,7 @@ public final class MountTable {
             out.writeInt(views.size());
             for (Map.Entry<MountVersion, Snapshot> view : views.entrySet()) {
                 view.getKey().write(out);
-                SnapshotSection.Writer section = new SnapshotSection.Writer(out);
-                view.getValue().writeTo(section);
-                section.finish();
+                view.getValue().writeTo(out);
             }
             kinds.writeTo(out);
         };

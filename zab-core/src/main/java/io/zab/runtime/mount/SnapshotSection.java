@@ -26,6 +26,12 @@ public final class SnapshotSection {
         return out -> {
             out.writeInt(1);
             mount.write(out);
+            framed(state).writeTo(out);
+        };
+    }
+
+    static Snapshot framed(Snapshot state) {
+        return out -> {
             Writer section = new Writer(out);
             state.writeTo(section);
             section.finish();

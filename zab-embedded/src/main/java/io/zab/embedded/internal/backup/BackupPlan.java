@@ -1,14 +1,26 @@
 package io.zab.embedded.internal.backup;
 
+import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Where a node writes backups, how often, and how many it keeps. */
 public record BackupPlan(Path directory, Duration interval, int keep) {
+    private static final long RESOLVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Whether the backups would be in {@code other}, also through symbolic links. Neither has to exist. */
     public boolean isInside(Path other) {
-        return real(directory.toAbsolutePath()).startsWith(real(other.toAbsolutePath()));
+        // A share that hangs must not keep the node from starting.
+        Path absolute = directory.toAbsolutePath();
+        CompletableFuture<Path> resolved = new CompletableFuture<>();
+        Thread thread = new Thread(() -> resolved.complete(real(absolute)), "zab-backup-dir");
+        thread.setDaemon(true);
+        thread.start();
+        Waiting.forEnd(thread, System.nanoTime() + RESOLVE_NANOS);
+        return resolved.getNow(absolute.normalize()).startsWith(real(other.toAbsolutePath()));
     }
 
     private static Path real(Path path) {

@@ -1,0 +1,325 @@
+package io.zab.sqlite;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.AccessMode;
+import java.nio.file.CopyOption;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.nio.file.WatchService;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileAttributeView;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.spi.FileSystemProvider;
+import java.util.Map;
+import java.util.Set;
+
+/** A file system that runs a fault before each call, and then passes the call to the real one. It has what a backup needs. */
+final class FaultyShare extends FileSystemProvider {
+    private static final FileSystem REAL = FileSystems.getDefault();
+
+    interface Fault {
+        void before(String call) throws IOException;
+    }
+
+    private final FileSystem volume = new Volume();
+    private final Fault fault;
+
+    FaultyShare(Fault fault) {
+        this.fault = fault;
+    }
+
+    Path wrap(Path real) {
+        return (Path) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Path.class}, (proxy, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof Path other) {
+                        arguments[0] = Path.of(other.toString());
+                    }
+                    Object result = method.invoke(real, arguments);
+                    return result instanceof Path path ? wrap(path) : result instanceof FileSystem ? volume : result;
+                });
+    }
+
+    private Path call(String name, Path path) throws IOException {
+        fault.before(name);
+        return Path.of(path.toString());
+    }
+
+    @Override
+    public String getScheme() {
+        return "share";
+    }
+
+    @Override
+    public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+            throws IOException {
+        return new Channel(FileChannel.open(call("open", path), options, attributes));
+    }
+
+    @Override
+    public SeekableByteChannel newByteChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
+        return newFileChannel(path, options, attributes);
+    }
+
+    @Override
+    public DirectoryStream<Path> newDirectoryStream(Path path, DirectoryStream.Filter<? super Path> filter)
+            throws IOException {
+        return Files.newDirectoryStream(call("list", path), filter);
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        Files.delete(call("delete", path));
+    }
+
+    @Override
+    public void move(Path from, Path to, CopyOption... options) throws IOException {
+        Files.move(call("rename", from), Path.of(to.toString()), options);
+    }
+
+    @Override
+    public FileStore getFileStore(Path path) throws IOException {
+        return Files.getFileStore(call("free space", path));
+    }
+
+    @Override
+    public void checkAccess(Path path, AccessMode... modes) throws IOException {
+        REAL.provider().checkAccess(call("access", path), modes);
+    }
+
+    @Override
+    public <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options)
+            throws IOException {
+        return Files.readAttributes(call("stat", path), type, options);
+    }
+
+    @Override
+    public Map<String, Object> readAttributes(Path path, String names, LinkOption... options) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public FileSystem newFileSystem(URI uri, Map<String, ?> options) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public FileSystem getFileSystem(URI uri) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Path getPath(URI uri) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void createDirectory(Path path, FileAttribute<?>... attributes) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void copy(Path from, Path to, CopyOption... options) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isSameFile(Path one, Path other) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isHidden(Path path) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public <V extends FileAttributeView> V getFileAttributeView(Path path, Class<V> type, LinkOption... options) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void setAttribute(Path path, String name, Object value, LinkOption... options) {
+        throw new UnsupportedOperationException();
+    }
+
+    private final class Volume extends FileSystem {
+        @Override
+        public FileSystemProvider provider() {
+            return FaultyShare.this;
+        }
+
+        @Override
+        public Path getPath(String first, String... more) {
+            return wrap(Path.of(first, more));
+        }
+
+        @Override
+        public Set<String> supportedFileAttributeViews() {
+            return REAL.supportedFileAttributeViews();
+        }
+
+        @Override
+        public void close() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isOpen() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public String getSeparator() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Iterable<Path> getRootDirectories() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Iterable<FileStore> getFileStores() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public PathMatcher getPathMatcher(String pattern) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public UserPrincipalLookupService getUserPrincipalLookupService() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public WatchService newWatchService() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    private final class Channel extends FileChannel {
+        private final FileChannel file;
+
+        Channel(FileChannel file) {
+            this.file = file;
+        }
+
+        @Override
+        public long size() throws IOException {
+            fault.before("size");
+            return file.size();
+        }
+
+        @Override
+        public FileChannel truncate(long size) throws IOException {
+            fault.before("truncate");
+            file.truncate(size);
+            return this;
+        }
+
+        @Override
+        public void force(boolean metadata) throws IOException {
+            fault.before("fsync");
+            file.force(metadata);
+        }
+
+        @Override
+        protected void implCloseChannel() throws IOException {
+            try (file) {
+                fault.before("close");
+            }
+        }
+
+        @Override
+        public int read(ByteBuffer bytes, long position) throws IOException {
+            fault.before("read");
+            return file.read(bytes, position);
+        }
+
+        @Override
+        public int read(ByteBuffer bytes) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long read(ByteBuffer[] bytes, int offset, int length) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int write(ByteBuffer bytes, long position) throws IOException {
+            fault.before("write");
+            return file.write(bytes, position);
+        }
+
+        @Override
+        public int write(ByteBuffer bytes) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long write(ByteBuffer[] bytes, int offset, int length) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long position() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public FileChannel position(long position) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long transferTo(long position, long count, WritableByteChannel target) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long transferFrom(ReadableByteChannel source, long position, long count) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public MappedByteBuffer map(MapMode mode, long position, long size) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public FileLock lock(long position, long size, boolean shared) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public FileLock tryLock(long position, long size, boolean shared) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
