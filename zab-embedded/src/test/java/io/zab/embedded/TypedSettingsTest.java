@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TypedSettingsTest {
     @TempDir
     Path directory;
+
+    @TempDir(factory = InBuildFolder.class)
+    Path onThisDrive;
 
     private static Zab start(Object dataDir, String key, String value) {
         return Zab.launch(
@@ -59,9 +65,17 @@ class TypedSettingsTest {
                 .hasMessageStartingWith("zab.data-dir is \"");
     }
 
+    /** On Windows, no relative path leads to a temporary folder on another drive. */
+    static final class InBuildFolder implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
+            return Files.createTempDirectory(Path.of("target").toAbsolutePath(), "junit");
+        }
+    }
+
     @Test
     void mistypedDirectoryThatHoldsDataStaysInUse() throws Exception {
-        Path literal = Path.of("").toAbsolutePath().relativize(directory).resolve("data # the volume");
+        Path literal = Path.of("").toAbsolutePath().relativize(onThisDrive).resolve("data # the volume");
         try (Zab zab = Zab.standalone(literal)) {
             zab.counter("c").addAndGet(7).get();
         }

@@ -96,7 +96,8 @@ public final class PublicNames implements AutoCloseable {
     private static void addOptions(String command, SortedSet<String> found) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Main.run(new Terminal(new PrintStream(out, true, UTF_8), System.err), ("help " + command).split(" "));
-        String help = out.toString(UTF_8);
+        // On Windows, picocli colours the help whenever TERM names an xterm.
+        String help = out.toString(UTF_8).replaceAll("\\e\\[[0-9;]*m", "");
         for (MatchResult option : OPTION.matcher(help).results().toList()) {
             Pattern.compile(", ").splitAsStream(option.group(2)).forEach(name -> found.add(command + name));
             if (option.group(1) != null) {

@@ -8,6 +8,7 @@ import io.zab.Timeouts;
 import io.zab.protocol.PeerSettings;
 import io.zab.runtime.admission.MemoryBudget;
 import io.zab.server.program.CommandFailed;
+import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
@@ -181,7 +182,9 @@ class ZooConfigTest {
         assertThat(read(PORT, line.replace("dataDir", "dataLogDir")).dataLogDir).isEqualTo(literal);
 
         Files.createFile(plain.resolve(file));
-        assertRefused(PORT, line).hasMessageContainingAll("dataDir", "[" + plain + "]", "[" + literal + "]");
+        assertRefused(PORT, line)
+                .hasMessageContainingAll(
+                        "dataDir", "[" + Terminal.escape(plain) + "]", "[" + Terminal.escape(literal) + "]");
 
         Files.move(literal.resolve(file), literal.resolve("myid"));
         assertThat(read(PORT, line).dataDir).isEqualTo(plain);
