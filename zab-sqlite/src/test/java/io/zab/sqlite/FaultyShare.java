@@ -81,7 +81,7 @@ final class FaultyShare extends FileSystemProvider {
     @Override
     public DirectoryStream<Path> newDirectoryStream(Path path, DirectoryStream.Filter<? super Path> filter)
             throws IOException {
-        return Files.newDirectoryStream(call("list", path), filter);
+        return REAL.provider().newDirectoryStream(call("list", path), filter);
     }
 
     @Override
