@@ -238,6 +238,12 @@ class GrowthTest extends ProductionPage {
                 .isEqualTo(143);
     }
 
+    /** After the restore, one wait covers four full copies, of which the leader sends two at a time. */
+    @Override
+    Duration waitMax() {
+        return Duration.ofMinutes(8);
+    }
+
     @Override
     void await(String what, Callable<Boolean> condition) throws Exception {
         super.await(what, () -> {

@@ -146,8 +146,12 @@ abstract class ProductionPage {
         await(path + " of node " + id, () -> send(id, "GET", path).statusCode() == 200);
     }
 
+    Duration waitMax() {
+        return DEADLINE;
+    }
+
     void await(String what, Callable<Boolean> condition) throws Exception {
-        long until = System.nanoTime() + DEADLINE.toNanos();
+        long until = System.nanoTime() + waitMax().toNanos();
         while (System.nanoTime() - until < 0) {
             try {
                 if (condition.call()) {
