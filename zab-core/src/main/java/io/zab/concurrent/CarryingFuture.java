@@ -1,5 +1,6 @@
 package io.zab.concurrent;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -20,6 +21,9 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
 
     /** Records that the latest stage belongs to zab or the JDK, and does not use the result. */
     abstract void countOwnStage();
+
+    /** If this future's grant is held back, ends that, and returns the request whose completion must now run. */
+    abstract Optional<Request> reclaimGrant();
 
     final @Nullable Grant grant() {
         return demand == null ? null : demand.grant;
@@ -116,6 +120,7 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
             // With this stage, orTimeout and completeOnTimeout only cancel their timer.
             CompletableFuture<T> derived = super.whenComplete(action);
             countOwnStage();
+            reclaimGrant().ifPresent(Request::submitCompletion);
             return derived;
         }
         return consuming(super.whenComplete(action));

@@ -12,6 +12,7 @@ final class ScriptedGrant extends StageExecutor implements GrantListener {
     final ZabFuture<Object> request = ZabFuture.withdrawable(this);
     volatile boolean givenBack;
     volatile boolean warned;
+    Runnable onExpiry = () -> {};
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -60,7 +61,9 @@ final class ScriptedGrant extends StageExecutor implements GrantListener {
     }
 
     @Override
-    public void onExpiredWait() {}
+    public void onExpiredWait() {
+        onExpiry.run();
+    }
 
     @Override
     public void onAbandoned() {}
