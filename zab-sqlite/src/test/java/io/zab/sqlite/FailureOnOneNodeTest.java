@@ -4,6 +4,7 @@ import static io.zab.sqlite.SqlMachine.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.CommandRejectedException;
 import io.zab.Mount;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -95,15 +97,31 @@ class FailureOnOneNodeTest {
         return !cluster.get(node).isSuspended();
     }
 
-    /** Expects the exception, unless the machine has stalled for so long that the node has stopped waiting for the voters. */
-    private static CompletableFuture<?> expectInTime(
-            Class<?> exception, long beganNanos, CompletableFuture<?> request) {
-        return request.handle((result, failure) -> {
-            if (System.nanoTime() - beganNanos < Duration.ofSeconds(1).toNanos()) {
-                assertThat(failure).isInstanceOf(exception);
-            }
-            return null;
-        });
+    /**
+     * Returns a check that the request fails with the exception. Another outcome aborts the test if the machine has stalled for so long
+     * that the node has stopped waiting for the voters.
+     */
+    private static Runnable expectInTime(Class<?> exception, long beganNanos, CompletableFuture<?> request) {
+        var took = request.handle((result, failure) -> Duration.ofNanos(System.nanoTime() - beganNanos));
+        return () -> {
+            Throwable failure = failureOf(request);
+            assumeTrue(
+                    exception.isInstance(failure) || took.join().toSeconds() < 1,
+                    "The machine has stalled for a second");
+            assertThat(failure).isInstanceOf(exception);
+        };
+    }
+
+    private static Throwable failureOf(CompletableFuture<?> request) {
+        return request.handle((result, failure) -> failure).join();
+    }
+
+    /** Repeats the order, because the first wait can end before any vote has arrived if the machine stalls. */
+    private void awaitContradictedOrder(int node) {
+        AtomicInteger attempts = new AtomicInteger();
+        cluster.await(() ->
+                failureOf(order(node, "abroad " + attempts.incrementAndGet())) instanceof OutcomeUnknownException e
+                        && e.getMessage().contains("a voter has applied it"));
     }
 
     /** Has all nodes apply the commands in one go, and waits for the answers. */
@@ -155,7 +173,8 @@ class FailureOnOneNodeTest {
         long began = System.nanoTime();
         var ann = expectInTime(OutcomeUnknownException.class, began, order(odd, "Ann abroad"));
         var bob = expectInTime(ZabException.class, began, order(odd, "Bob"));
-        CompletableFuture.allOf(ann, bob).join();
+        ann.run();
+        bob.run();
         cluster.await(() -> !serves(odd));
         assertThat(Sqlite.query(cluster.get(odd), db -> execute(db, ORDERS))).failsWithin(WAIT);
         assertThat(serves(leader)).isTrue();
@@ -202,12 +221,12 @@ class FailureOnOneNodeTest {
                     queried.thenRunAsync(
                             () -> assertThatCode(() -> execute(db, ORDERS)).doesNotThrowAnyException()));
             expectInTime(ZabException.class, began, mount.propose(new Run("Bob"), Duration.ofMillis(200)))
-                    .join();
+                    .run();
             assertThat(queried).succeedsWithin(WAIT);
             proceed.complete(null);
-            expectInTime(OutcomeUnknownException.class, began, ann).join();
-            reads.forEach(CompletableFuture::join);
-            jdbc.join();
+            expectInTime(OutcomeUnknownException.class, began, ann).run();
+            reads.forEach(Runnable::run);
+            jdbc.run();
             cluster.await(() -> !serves(odd));
         }
     }
@@ -258,9 +277,29 @@ class FailureOnOneNodeTest {
                 .filter(id -> id != observer)
                 .forEach(id -> cluster.cutOneWay(observer, id));
         lackFile.add(observer);
-        assertThatThrownBy(order(observer, "abroad")::join).hasCauseInstanceOf(CommandRejectedException.class);
+        awaitContradictedOrder(observer);
         cluster.heal();
         cluster.await(() -> !serves(observer));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("integration")
+    void contradictedNodeClaimsNoResultUntilTheStalledVoterDecides(boolean stalledVoterThrows) {
+        start(3);
+        int odd = cluster.awaitLeader();
+        int stalled = cluster.others(odd).get(0);
+        slow.add(stalled);
+        lackFile.addAll(stalledVoterThrows ? Set.of(odd, stalled) : Set.of(odd));
+        awaitContradictedOrder(odd);
+        assertThat(failureOf(order(odd, "Bob"))).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(failureOf(Sqlite.query(cluster.get(odd), db -> execute(db, ORDERS))))
+                .isInstanceOf(NotAppliedException.class);
+        assertThat(cluster.get(odd).readLocal(state -> true)).succeedsWithin(WAIT);
+        assertThat(serves(odd)).isTrue();
+        proceed.complete(null);
+        cluster.await(
+                () -> stalledVoterThrows ? failureOf(cluster.get(odd).read(state -> true)) == null : !serves(odd));
     }
 
     @Test

@@ -125,6 +125,16 @@ final class FailureRound {
         return contradictors.size() > half || (!awaited && heard > half) ? contradictors : null;
     }
 
+    /** Returns whether a voter has applied a command from this one on, or has applied part of the batch and not yet reported which. */
+    boolean isContradictedFrom(Zxid first, Set<PeerId> voters) {
+        return voters.stream()
+                .map(this::ballotOf)
+                .anyMatch(ballot -> batch.commands().stream()
+                        .filter(command -> !command.isBefore(first))
+                        .map(ballot.votes::get)
+                        .anyMatch(vote -> vote == Finding.APPLIED || (vote == null && ballot.askedSingly)));
+    }
+
     private boolean isAwaited(PeerId voter, Zxid command) {
         return voteOf(voter, command) == null && reach.apply(voter) == Reach.ANSWERS;
     }

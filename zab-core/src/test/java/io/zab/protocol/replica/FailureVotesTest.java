@@ -63,6 +63,39 @@ class FailureVotesTest {
     }
 
     @Test
+    void contradictedFailureYieldsNoResultUntilTheLateVoterConfirmsIt() {
+        pollAmongThree(0);
+        votes.onCommand(FIRST, Ending.FAILED, 0);
+        votes.onAnswer(OTHER, new Note.FailureAnswer(FIRST, Finding.APPLIED), 0);
+        pollAmongThree(WAIT - 1);
+        assertThat(votes.withholdsResults()).isFalse();
+        pollAmongThree(WAIT);
+        assertThat(votes.released()).isEqualTo(Zxid.NONE);
+        assertThat(votes.withholdsResults()).isTrue();
+        votes.onAnswer(PeerId.of(3), new Note.FailureAnswer(FIRST, Finding.REJECTED), WAIT);
+        pollAmongThree(WAIT);
+        assertThat(votes.released()).isEqualTo(FIRST);
+        assertThat(votes.withholdsResults()).isFalse();
+    }
+
+    @Test
+    void contradictedBatchYieldsNoResultWhenTheWaitEnds() {
+        pollAmongThree(0);
+        Zxid last = new Zxid(3);
+        List.of(FIRST, SECOND, last).forEach(command -> votes.onCommand(command, Ending.FAILED, 0));
+        votes.onAnswer(OTHER, new Note.FailureAnswer(FIRST, Finding.REJECTED), 0);
+        votes.onAnswer(OTHER, new Note.FailureAnswer(last, Finding.APPLIED), 0);
+        pollAmongThree(WAIT);
+        assertThat(votes.released()).isEqualTo(FIRST);
+        assertThat(votes.withholdsResults()).isTrue();
+    }
+
+    private void pollAmongThree(long now) {
+        assertThat(votes.poll(FIRST, false, Standing.SERVING, Set.of(SELF, OTHER, PeerId.of(3)), now))
+                .isNull();
+    }
+
+    @Test
     void sharedFailuresShareAQuestion() {
         poll(Zxid.NONE, 0);
         for (int command = 1; command <= 100; command++) {

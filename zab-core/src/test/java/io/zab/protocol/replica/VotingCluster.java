@@ -205,7 +205,12 @@ final class VotingCluster {
                 held.clear();
                 assertThat(count(Node::serves)).as("voters in service").isPositive();
             }
-            if (!held.isEmpty()) {
+            if (votes.withholdsResults()) {
+                assertThat(IntStream.rangeClosed(1, applied))
+                        .as("results are withheld only if a voter has applied a command that failed here")
+                        .anyMatch(command -> endings[command] == Ending.FAILED
+                                && count(voter -> voter.endings[command] == Ending.APPLIED) > 0);
+            } else if (!held.isEmpty()) {
                 assertThat(now - held.firstEntry().getValue()).as("the wait").isLessThan(SECOND);
             }
         }
