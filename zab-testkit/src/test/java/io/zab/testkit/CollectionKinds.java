@@ -2,6 +2,7 @@ package io.zab.testkit;
 
 import com.carrotsearch.hppc.LongHashSet;
 import com.carrotsearch.hppc.ObjectArrayList;
+import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.CacheBuilder;
@@ -107,6 +108,15 @@ final class CollectionKinds {
         });
     }
 
+    /** Returns a library's value with a cache that is not transient. */
+    private static PropertyName lazyName(long seat, boolean cached) {
+        var name = new PropertyName("seat" + seat);
+        if (cached) {
+            name.simpleAsEncoded(null);
+        }
+        return name;
+    }
+
     private static List<Seat> seats(List<Long> all) {
         return all.stream().map(Seat::new).toList();
     }
@@ -133,7 +143,7 @@ final class CollectionKinds {
                         all -> Vector.ofAll(all).toMap(n -> ByteString.copyFromUtf8("seat" + n), Int64Value::of)),
                 new Kind(
                         "Vavr set with lazy fields",
-                        all -> HashSet.ofAll(all).map(n -> new Ticket(n, all.indexOf(n) == 0 ? "cached" : null))),
+                        all -> HashSet.ofAll(all).map(n -> lazyName(n, all.indexOf(n) == 0))),
                 filled("Guava set multimap", HashMultimap::create, (map, n) -> map.put(n % 2, new Seat(n))),
                 filled("Guava list multimap", ArrayListMultimap::create, (map, n) -> map.put(n % 2, n)),
                 filled("Guava linked multimap", LinkedHashMultimap::create, (map, n) -> map.put(n, null)),
@@ -168,8 +178,8 @@ final class CollectionKinds {
                         (map, n) -> map.put(n, new Seat(0))),
                 filled(
                         "Eclipse map with lazy fields",
-                        LongObjectHashMap<Ticket>::new,
-                        (map, n) -> map.put(n, new Ticket(n, map.isEmpty() ? "cached" : null))),
+                        LongObjectHashMap<PropertyName>::new,
+                        (map, n) -> map.put(n, lazyName(n, map.isEmpty()))),
                 filled("Eclipse map from objects", ObjectLongHashMap<Seat>::new, (map, n) -> map.put(new Seat(n), 1)),
                 filled("Eclipse primitive map", LongLongHashMap::new, (map, n) -> map.put(n, n)),
                 filled(

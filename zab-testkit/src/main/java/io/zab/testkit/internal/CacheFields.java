@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the fields of an object that may be computed lazily: those that can change, and that its {@code equals} ignores. */
+/** Finds the fields of a library's object that may be computed lazily: those that can change, and that its {@code equals} ignores. */
 final class CacheFields {
     private CacheFields() {}
 

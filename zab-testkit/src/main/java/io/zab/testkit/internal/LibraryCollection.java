@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -104,7 +103,12 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
     private static final String TRANSPARENT =
             "vavr.collection.(LinearSeq|Array|Linked\\w+)|scala.collection.immutable.(List|Queue|Map.Map\\d|Set.Set\\d)";
 
-    private record Traits(Optional<LibraryCollection> kind, boolean counted, boolean transparent, boolean lazy) {}
+    /** These often hold a node's listeners. Elsewhere, an object such as a {@code Runnable} counts as a replicated task. */
+    private static final String REGISTRIES =
+            "common.collect.Multimap|collections4.MultiValuedMap|vavr.collection.Traversable|scala.collection.Iterable";
+
+    private record Traits(
+            Optional<LibraryCollection> kind, boolean counted, boolean transparent, boolean registry, boolean lazy) {}
 
     private static final ClassValue<Traits> TRAITS = new ClassValue<>() {
         @Override
@@ -112,7 +116,7 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
             List<String> names =
                     PublicMethods.supertypes(type).map(Class::getName).toList();
             if (matches(names, LAZY)) {
-                return new Traits(Optional.empty(), false, false, true);
+                return new Traits(Optional.empty(), false, false, false, true);
             }
             boolean looksEager = Iterable.class.isAssignableFrom(type)
                     && LibraryObjects.hasOwnHash(type)
@@ -123,6 +127,7 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
                             .findFirst(),
                     looksEager || matches(names, COUNTED),
                     matches(names, TRANSPARENT),
+                    matches(names, REGISTRIES),
                     false);
         }
     };
@@ -141,6 +146,10 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
         return TRAITS.get(collection.getClass()).transparent();
     }
 
+    static boolean mayHoldListeners(Object collection) {
+        return TRAITS.get(collection.getClass()).registry();
+    }
+
     /** Returns the size of a collection, also of some that have no kind, or -1 if it is unknown. */
     static long sizeOf(Object value) {
         Traits traits = TRAITS.get(value.getClass());
@@ -155,15 +164,12 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
         }
     }
 
-    /** Returns the entries, without lambdas and futures, which no snapshot can hold. */
-    List<Entry> read(Object collection) {
+    /** Returns the entries, without the {@link LocalCallbacks}. */
+    List<Entry> read(Object collection, boolean skipsListeners) {
         return reader.apply(collection).stream()
-                .filter(entry -> !isCallback(entry.value()))
+                .filter(entry -> !LocalCallbacks.isLambdaOrFuture(entry.value()))
+                .filter(entry -> !(skipsListeners && LocalCallbacks.isListener(entry.value())))
                 .toList();
-    }
-
-    private static boolean isCallback(@Nullable Object value) {
-        return value != null && (value instanceof Future || value.getClass().isSynthetic());
     }
 
     private static boolean matches(List<String> names, String ending) {
