@@ -223,11 +223,12 @@ final class Broadcast {
         }
         String applyStall = context.applyHealth.transferReason();
         if (applyStall != null) {
-            leaderTransfer.beginToTargetAbove(ApplyHealth.RECOVERED, applyStall);
+            leaderTransfer.beginToTargetAbove(ApplyHealth.RECOVERED, applyStall, context.applyHealth.transferMark());
         }
         String noExport = context.applyHealth.exportReason();
         if (noExport != null) {
-            leaderTransfer.beginToTargetAbove(context.applyHealth.exportRank(), noExport);
+            leaderTransfer.beginToTargetAbove(
+                    context.applyHealth.exportRank(), noExport, context.applyHealth.exportMark());
         }
         Transition removed = removal.advance();
         if (!removed.stays()) {

@@ -38,6 +38,8 @@ final class LeaderTransfer {
     private @Nullable FollowerProgress target;
     private Reason reason = Reason.HANDED_OVER;
     private String detail = "";
+    /** The coverage mark for the cause of this transfer, if it has one. */
+    private @Nullable Mark cause;
     /** The log end when the transfer began. */
     private Zxid toCatchUp = Zxid.NONE;
 
@@ -96,10 +98,11 @@ final class LeaderTransfer {
     }
 
     /** Like {@link #beginToBestTarget}, but only to a follower whose {@link Links#applyRank} is above the given one. */
-    void beginToTargetAbove(int rank, String detail) {
+    void beginToTargetAbove(int rank, String detail, Mark cause) {
         FollowerProgress best = target == null ? bestTarget() : null;
         if (best != null && context.links.applyRank(best.peer) > rank) {
             begin(best, Reason.HANDED_OVER, detail);
+            this.cause = cause;
         }
     }
 
@@ -128,6 +131,7 @@ final class LeaderTransfer {
         target = to;
         this.reason = reason;
         this.detail = detail;
+        cause = null;
         toCatchUp = context.history.last();
         since = context.protocolNanos();
         draining = false;
@@ -209,6 +213,9 @@ final class LeaderTransfer {
 
     private Transition complete(PeerId to) {
         context.effects.mark(Mark.HANDED_OVER);
+        if (cause != null) {
+            context.effects.mark(cause);
+        }
         if (reason == Reason.DISK_STALLED) {
             context.effects.mark(Mark.HANDED_OVER_FOR_ITS_DISK);
             context.election.recordDiskTransfer();

@@ -1,5 +1,6 @@
 package io.zab.protocol.state;
 
+import io.zab.protocol.Mark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,13 +106,30 @@ public final class ApplyHealth {
         return context.protocolNanos() < exportWantedUntil ? reason : null;
     }
 
+    /** Returns the coverage mark for the current {@link #exportReason}. */
+    public Mark exportMark() {
+        return exportProblem == null ? Mark.HANDED_OVER_FOR_DIFFERING_ROWS : Mark.HANDED_OVER_FOR_A_BLOCKED_EXPORT;
+    }
+
     /** Returns why a leader should transfer leadership; null if it need not. */
     public @Nullable String transferReason() {
         if (stalledNanos == Long.MAX_VALUE) {
             return "the state machine is out of service";
         }
-        return stalledNanos >= context.settings.timings().applyStall().toNanos()
+        return isStalled()
                 ? "state machine stalled: it has made no progress for " + stalledNanos / 1_000_000 + " ms"
                 : context.catchUp.transferReason();
+    }
+
+    /** Returns the coverage mark for the current {@link #transferReason}. */
+    public Mark transferMark() {
+        if (stalledNanos == Long.MAX_VALUE) {
+            return Mark.HANDED_OVER_WHILE_OUT_OF_SERVICE;
+        }
+        return isStalled() ? Mark.HANDED_OVER_FOR_AN_APPLY_STALL : Mark.HANDED_OVER_WHILE_CATCHING_UP;
+    }
+
+    private boolean isStalled() {
+        return stalledNanos >= context.settings.timings().applyStall().toNanos();
     }
 }

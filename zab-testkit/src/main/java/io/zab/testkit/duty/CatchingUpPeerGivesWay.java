@@ -2,7 +2,6 @@ package io.zab.testkit.duty;
 
 import io.zab.FailoverStep;
 import io.zab.PeerId;
-import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
@@ -14,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * follower is healthy.
  */
 final class CatchingUpPeerGivesWay extends PeerInvariant {
-    /** The two priorities below this one mark a state machine that is not healthy. */
-    private static final int HEALTHY_MIN = Integer.MIN_VALUE + 2;
-
     private final Supplier<PeerStatus> status;
     private int announced;
     private long caughtUpAt;
@@ -49,12 +45,12 @@ final class CatchingUpPeerGivesWay extends PeerInvariant {
         }
         // Only listening peers are notified at once (rule O4).
         boolean notifies = state.settings.listens() && state.links.stream().anyMatch(link -> link.listens);
-        if (notifies && announced >= HEALTHY_MIN && state.isPast(caughtUpAt, state.timings.heartbeat())) {
+        if (notifies && announced > Priorities.RECOVERED && state.isPast(caughtUpAt, state.timings.heartbeat())) {
             throw broken("keeps its full priority while it catches up");
         }
         Duration limit =
                 state.timings.followerTimeout().plus(state.timings.handOver().multipliedBy(2));
-        if (!state.period.established || state.links.stream().noneMatch(this::isHealthyFollower)) {
+        if (!state.hasHealthySuccessor()) {
             mayLeadAt = state.now;
         } else if (state.isPast(mayLeadAt, limit)) {
             throw broken("keeps leading while it catches up, although a follower is healthy");
@@ -71,17 +67,5 @@ final class CatchingUpPeerGivesWay extends PeerInvariant {
         }
         PeerStatus now = status.get();
         return !now.ready() && now.applied().isBefore(now.last());
-    }
-
-    private boolean isHealthyFollower(Link link) {
-        Session session = link.session;
-        return session != null
-                && link.latest != null
-                && link.latest.own().priority() >= HEALTHY_MIN
-                && state.voters().contains(link.peer)
-                && state.log.isCertainlyVoter(session)
-                && !session.acknowledged.isBefore(Zxid.of(state.period.epoch, 0))
-                && session.diskWaitMaxNanos <= state.timings.heartbeat().toNanos()
-                && !state.isPast(session.heardAt, state.timings.linkTimeout());
     }
 }

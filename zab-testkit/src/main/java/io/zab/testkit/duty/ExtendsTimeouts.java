@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class ExtendsTimeouts extends PeerInvariant {
     /** The maximum timeout multiplier. */
     private static final int MULTIPLIER_MAX = 4;
-    /** The priority of a peer that cannot write a full copy. */
-    private static final int CANNOT_EXPORT = Integer.MIN_VALUE + 2;
 
     private int timeoutMultiplier = 1;
     private int promises;
@@ -65,18 +63,20 @@ final class ExtendsTimeouts extends PeerInvariant {
     }
 
     /**
-     * A leader that cannot export need not wait once a voter with a higher priority has its whole log (rule D9).
-     * Whether a receiver waits for the copy is not checked.
+     * A leader that cannot export, or whose rows differ, need not wait once a voter with a higher priority has its
+     * whole log (rule D9). Whether a receiver waits for the copy is not checked.
      */
     private boolean mayGiveWay() {
-        return state.isExportBlocked && state.links.stream().anyMatch(this::couldExport);
+        return (state.isExportBlocked || state.rowsDiffer)
+                && state.links.stream().anyMatch(this::couldExport);
     }
 
     private boolean couldExport(Link link) {
+        int own = state.isExportBlocked ? Priorities.CANNOT_EXPORT : Priorities.ROWS_DIFFER;
         return link.session != null
                 && state.voters().contains(link.peer)
                 && link.session.acknowledged.equals(state.log.last().zxid())
-                && (link.latest == null || link.latest.own().priority() > CANNOT_EXPORT);
+                && (link.latest == null || link.latest.own().priority() > own);
     }
 
     private void timedOut(long since, Duration limit) {

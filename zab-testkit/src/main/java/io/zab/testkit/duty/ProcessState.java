@@ -33,6 +33,8 @@ final class ProcessState {
     long clock;
     /** Whether the driver reports that it cannot write a full copy. */
     boolean isExportBlocked;
+    /** Whether the driver reports that its rows differ from those of a majority. */
+    boolean rowsDiffer;
     /** The number of pending disk reads. */
     int reads;
     /** The time since which reads have been pending without any disk operation completing. */
@@ -111,6 +113,23 @@ final class ProcessState {
 
     boolean isTwoWay(Link link) {
         return link.isAnswered && !isPast(link.heardAt, timings.linkTimeout());
+    }
+
+    /** Whether this peer is an established leader, and a follower with a working state machine could certainly take over. */
+    boolean hasHealthySuccessor() {
+        return period.established && links.stream().anyMatch(this::isHealthyFollower);
+    }
+
+    private boolean isHealthyFollower(Link link) {
+        Session session = link.session;
+        return session != null
+                && link.latest != null
+                && link.latest.own().priority() > Priorities.RECOVERED
+                && voters().contains(link.peer)
+                && log.isCertainlyVoter(session)
+                && !session.acknowledged.isBefore(Zxid.of(period.epoch, 0))
+                && session.diskWaitMaxNanos <= timings.heartbeat().toNanos()
+                && !isPast(session.heardAt, timings.linkTimeout());
     }
 
     /** Returns the leader's current sessions. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchedPeer {
     private final ProcessState state;
     private final PeerInvariants invariants;
+    private final StalledStateMachineGivesWay stalls;
     private final Peer peer;
 
     /** Creates a peer from these arguments and wraps it. */
@@ -39,12 +40,14 @@ public final class WatchedPeer {
             PeerSettings settings, DriverSettings driver, Recovered found, Effects effects, RandomGenerator random) {
         state = new ProcessState(settings, found);
         state.recordNanos = driver.recordNanos();
+        stalls = new StalledStateMachineGivesWay(state);
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
                 new FollowsAnnouncedLeader(state),
                 new JoinOnlyPeerAbstains(state),
                 new StalledPeerDoesNotLead(state),
                 new CatchingUpPeerGivesWay(state, () -> peer().status()),
+                stalls,
                 new EnforcesTimeouts(state),
                 new ExtendsTimeouts(state),
                 new ClosesAfterTransfer(state),
@@ -167,6 +170,18 @@ public final class WatchedPeer {
     public void exportBlocked(@Nullable String problem) {
         state.isExportBlocked = problem != null;
         peer.exportBlocked(problem);
+    }
+
+    /** Calls {@link Peer#setRowsDiffer}. */
+    public void setRowsDiffer(boolean differ) {
+        state.rowsDiffer = differ;
+        peer.setRowsDiffer(differ);
+    }
+
+    /** Calls {@link Peer#applyStalled}. */
+    public void applyStalled(long nanos) {
+        stalls.onReport(nanos);
+        peer.applyStalled(nanos);
     }
 
     /** Calls {@link Peer#stored}. */

@@ -79,7 +79,7 @@ final class ScenarioRunner {
             case "stall" -> actor(words).stalled = true;
             case "applystall" -> {
                 long nanos = words.number(1) * 1_000_000L;
-                actor(words).live().input(quorumPeers -> quorumPeers.peer().applyStalled(nanos));
+                actor(words).live().input(watched -> watched.applyStalled(nanos));
             }
             case "applyhold" -> actor(words).holdsApply = true;
             case "unstall" -> actor(words).stalled = false;

@@ -18,6 +18,10 @@ public final class Coverage {
                     Arrays.stream(Mark.values()), Arrays.stream(StorageMark.values()))
             .toList();
 
+    /** The marks that only a run with databases can hit. */
+    private static final List<Enum<?>> DATABASE_MARKS =
+            List.of(Mark.HANDED_OVER_FOR_A_BLOCKED_EXPORT, Mark.HANDED_OVER_FOR_DIFFERING_ROWS);
+
     private final long[] counts = new long[MARKS.size()];
     private final long[] runs = new long[MARKS.size()];
 
@@ -138,9 +142,17 @@ public final class Coverage {
         return runs[index(mark)];
     }
 
-    /** Returns the marks that no run has hit. */
+    /** Returns the marks that no run has hit. Those that need a database count only if a run had one. */
     public synchronized List<Enum<?>> never() {
-        return MARKS.stream().filter(mark -> runs[index(mark)] == 0).toList();
+        return reachable().filter(mark -> runs[index(mark)] == 0).toList();
+    }
+
+    private Stream<Enum<?>> reachable() {
+        return MARKS.stream().filter(mark -> hadDatabases() || !DATABASE_MARKS.contains(mark));
+    }
+
+    private boolean hadDatabases() {
+        return Arrays.stream(databases).sum() > 0;
     }
 
     /** Returns a report with one line per mark. */
@@ -159,9 +171,9 @@ public final class Coverage {
         text.append(String.format(
                 Locale.ROOT,
                 "marks: %d, of which %d were never taken; the rarest are%n",
-                MARKS.size(),
+                reachable().count(),
                 never().size()));
-        MARKS.stream()
+        reachable()
                 .sorted(Comparator.comparingLong(mark -> runs[index(mark)]))
                 .limit(RAREST)
                 .forEach(mark -> text.append(line(mark)));
@@ -183,7 +195,7 @@ public final class Coverage {
             text.append(String.format(
                     Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollbacks[what.ordinal()]));
         }
-        if (Arrays.stream(databases).sum() > 0) {
+        if (hadDatabases()) {
             for (DatabaseEvent event : DatabaseEvent.values()) {
                 text.append(String.format(Locale.ROOT, "  database %-28s %8d%n", event, count(event)));
             }

@@ -61,7 +61,7 @@ final class Liveness {
         if (restartCorrupt() && !runUntilIdle(until)) {
             return;
         }
-        if (isServed(until)) {
+        if (isServed(until) && awaitEarlierTransfer(until)) {
             checkStability(until);
         }
     }
@@ -137,6 +137,24 @@ final class Liveness {
                     "some of the requests " + requests + " or reads " + reads + " did not succeed");
         }
         return true;
+    }
+
+    /**
+     * Waits out a transfer that the leader may have begun under faults. The healthy quorum can be idle while a target
+     * outside it still catches up. Returns false if the run ends first.
+     */
+    private boolean awaitEarlierTransfer(long until) {
+        if (healthyQuorum.isAll() || !leader().hadReasonToGiveWay()) {
+            return true;
+        }
+        // Catching up and draining have one timeout each. The third allows for clock drift and the last messages.
+        long end = healed + 3 * options.timings.handOver().toNanos();
+        while (simulation.now() < end) {
+            if (!simulation.stepLiveness(until)) {
+                return false;
+            }
+        }
+        return runUntilIdle(until);
     }
 
     /** Returns the recovery times, or null if the run ended first. */

@@ -62,7 +62,7 @@ final class MachineFaults {
             case DISK_FULL -> fill(targets.leaderOr(id));
             case NO_DESCRIPTORS -> exhaustDescriptors(id);
             case IO_ERROR -> machines.disk(id).failNextTransfer();
-            case SLOW_APPLY -> machines.stallApply(targets.leaderOr(id), 3 * targets.duration());
+            case SLOW_APPLY -> stallApply(targets.leaderOr(id));
             case APPLY_FAILURE -> {
                 SimProcess process = machines.process(id);
                 if (process != null) {
@@ -90,6 +90,17 @@ final class MachineFaults {
         simulation.machines().restartLater(id, away);
         scheduler.suppressUntargeted(away);
         scheduler.after(away / 2, () -> protocol.burstAtTheLeader(away));
+    }
+
+    /** Some stalls outlast the limit at which a leader gives way. Timed faults then pause, or they would depose it first. */
+    private void stallApply(int id) {
+        long nanos = 3 * targets.duration();
+        if (random.nextInt(6) == 0) {
+            long limit = options.timings.applyStall().toNanos();
+            nanos = random.nextLong(limit + limit / 3, 2 * limit);
+            scheduler.suppressUntargeted(limit);
+        }
+        simulation.machines().stallApply(id, nanos);
     }
 
     /** Limits the disk's free space for a while, so that writes fail immediately or soon. */

@@ -167,6 +167,7 @@ final class Machines {
             PeerSettings settings = deployment.settings(machine.id, boot, store.recovered());
             SimMounts mounts = databases == null ? null : databases.open(machine.id, machine.incarnations, store);
             SplittableRandom choices = Randoms.of(options.seed, "driver" + machine.id + "life" + machine.incarnations);
+            var health = new SimHealth(simulation, settings.timings(), mounts != null && mounts.hasDatabase(), choices);
             SimProcess process = new SimProcess(
                     simulation,
                     machine.id,
@@ -175,6 +176,7 @@ final class Machines {
                     store,
                     own,
                     mounts,
+                    health,
                     () -> choices.nextInt(4) > 0);
             if (choices.nextInt(4) == 0 && !options.loaded) {
                 long nanos =

@@ -84,6 +84,11 @@ final class SimApplyThread implements Applier.Sink, ApplyControl.Driver {
         return applying || writing != null;
     }
 
+    /** Whether the apply thread has work, regardless of the snapshot thread. */
+    boolean isApplying() {
+        return applying;
+    }
+
     void offer(Batch batch) {
         waiting.add(batch);
         queuedBytes += batch.lengthBytes();

@@ -6,7 +6,6 @@ import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.model.Violation;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /** Simulates the thread that writes an export. In some runs that takes longer than every timeout. */
 final class SimExports {
@@ -33,11 +32,7 @@ final class SimExports {
 
     void drop() throws IOException {
         exports.drop();
-        report(null);
-    }
-
-    private void report(@Nullable String problem) {
-        process.input(watched -> watched.exportBlocked(problem));
+        process.reportExport(null);
     }
 
     void start(SnapshotHeader header, SimMounts.View view, Runnable then) {
@@ -61,7 +56,7 @@ final class SimExports {
                 Environment.Work.SNAPSHOT,
                 () -> process.onDisk(() -> {
                     write(header, view);
-                    report(exports.failure());
+                    process.reportExport(exports.failure());
                     then.run();
                 }));
     }

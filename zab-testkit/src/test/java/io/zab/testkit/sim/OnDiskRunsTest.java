@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.protocol.Mark;
 import io.zab.testkit.Simulate;
 import io.zab.testkit.TestSize;
 import io.zab.testkit.run.Failure;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests runs in which nodes keep a database across restarts; see {@link Databases}. */
 class OnDiskRunsTest {
+    private static final int EXTRA_SEEDS_MAX = 3000;
+
     private final Coverage coverage = new Coverage();
 
     private List<String> failures(long first, long last) {
@@ -57,7 +60,16 @@ class OnDiskRunsTest {
     @Test
     @Tag("long")
     void manyRunsReachEveryCaseAndKeepAllInvariants() {
-        assertThat(failures(1, TestSize.of(300, 3000))).isEmpty();
+        long seeds = TestSize.of(300, 3000);
+        assertThat(failures(1, seeds)).isEmpty();
+        // A code change alters the schedule, and few faults hit an export.
+        for (long last = seeds;
+                coverage.count(DatabaseEvent.EXPORT_FAILED) == 0 && last < seeds + EXTRA_SEEDS_MAX;
+                last += 20) {
+            assertThat(failures(last + 1, last + 20)).isEmpty();
+        }
+        assertThat(coverage.never())
+                .doesNotContain(Mark.HANDED_OVER_FOR_A_BLOCKED_EXPORT, Mark.HANDED_OVER_FOR_DIFFERING_ROWS);
         // A refusal needs a rare corruption. WrongDatabaseTest covers the refusals.
         assertThat(EnumSet.complementOf(EnumSet.of(DatabaseEvent.REFUSED_AFTER_CORRUPTION)))
                 .allMatch(event -> coverage.count(event) > 0);
