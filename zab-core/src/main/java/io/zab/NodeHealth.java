@@ -82,7 +82,8 @@ public final class NodeHealth {
      * Returns whether the node is running. If it is not, restart the process.
      *
      * <p>A node that waits for a quorum, or for the other nodes at the cluster's first start, is live. The check fails
-     * only if the node has stopped or been closed, or if its protocol thread has been blocked for 60 follower timeouts.
+     * only if the node has stopped or been closed, if its protocol thread has been blocked for 60 follower timeouts, or
+     * if it is an observer whose temporary database was deleted.
      */
     public Check live() {
         return live;

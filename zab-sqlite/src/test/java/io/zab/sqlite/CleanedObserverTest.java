@@ -10,10 +10,13 @@ import io.zab.sqlite.SqlMachine.Run;
 import io.zab.transport.InMemoryNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -44,9 +47,9 @@ class CleanedObserverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"*, true", "*, false", "*.sqlite, true", "*-wal, true", "*-shm, true"})
-    void observerWithDeletedFilesFailsItsLivenessCheck(String deleted, boolean checkpoints, @TempDir Path root)
-            throws Exception {
+    @CsvSource({"*, true", "*, false", "*.sqlite, true", "*-wal, true"})
+    void observerWithDeletedFilesFailsItsLivenessCheckAndKeepsRunning(
+            String deleted, boolean checkpoints, @TempDir Path root) throws Exception {
         var writes = SqlMachine.mount(SCHEMA);
         var reads = SqlMachine.mount(SCHEMA);
         CompletableFuture<Throwable> fatal = new CompletableFuture<>();
@@ -74,11 +77,38 @@ class CleanedObserverTest {
                     }
                 }
 
-                assertThat(fatal.get(20, TimeUnit.SECONDS)).isNotNull();
+                long end = System.nanoTime() + WAIT.toNanos();
+                while (observer.health().live().ok() && System.nanoTime() - end < 0) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                }
                 assertThat(observer.health().live().ok()).isFalse();
+                assertThat(observer.readBarrier(WAIT)).succeedsWithin(WAIT);
+                assertThat(fatal).isNotDone();
                 assertThat(observer.health().live().reason()).contains("was deleted");
             }
             assertThat(query(writes, "SELECT v FROM t")).isEqualTo("7");
+        }
+    }
+
+    @Test
+    void observerDoesNotNeedItsSharedMemoryFile(@TempDir Path root) throws Exception {
+        SqlMachine state = new SqlMachine(SCHEMA);
+        var writes = Mount.of(1, "sql", 1, SqlMachine.CODEC, new SqlMachine(SCHEMA));
+        var reads = Mount.of(1, "sql", 1, SqlMachine.CODEC, state);
+        try (ZabNode voter = node(1, writes).dataDir(root.resolve("data")).start();
+                ZabNode observer = node(9, reads).observer().scratchDir(root).start()) {
+            voter.awaitReady(WAIT);
+            Path file = Path.of(query(reads, "SELECT file FROM pragma_database_list"));
+
+            Files.delete(Path.of(file + "-shm"));
+
+            assertThat(state.replicaFiles()).isNotEmpty().allMatch(name -> Files.exists(file.resolveSibling(name)));
+            reads.propose(new Run("INSERT INTO t VALUES (7)"), WAIT).get();
+            assertThat(query(reads, "SELECT v FROM t")).isEqualTo("7");
+            try (Connection fresh = SqlMachine.plain(file)) {
+                assertThat(SqlMachine.execute(fresh, "SELECT v FROM t")).isEqualTo("7");
+            }
+            assertThat(observer.health().live().ok()).isTrue();
         }
     }
 }

@@ -55,6 +55,7 @@ public final class StatusBoard {
     private volatile @Nullable String incomplete;
     private volatile @Nullable String copyProblem;
     private volatile @Nullable String restartProblem;
+    private volatile @Nullable String livenessProblem;
     private volatile String progress = "";
     private volatile @Nullable Throwable failure;
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
@@ -128,6 +129,11 @@ public final class StatusBoard {
     /** Publishes why this node could not start again, or null. Log thread. */
     public void publishRestartProblem(@Nullable String reason) {
         restartProblem = reason;
+    }
+
+    /** Publishes why this running node needs a restart, or null. Log thread. */
+    public void publishLivenessProblem(@Nullable String reason) {
+        livenessProblem = reason;
     }
 
     public void publishBlocked(List<PeerId> peers) {
@@ -231,6 +237,10 @@ public final class StatusBoard {
 
     public @Nullable String restartProblem() {
         return restartProblem;
+    }
+
+    public @Nullable String livenessProblem() {
+        return livenessProblem;
     }
 
     public Members members() {
