@@ -2,7 +2,9 @@ package io.zab;
 
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a value that may have {@link Additions} to a stream, with buffers of a bounded size.
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The header precedes the body, but is known only after a pass over the whole value. That first pass keeps both
  * parts if they fit their buffers, and otherwise measures them. Each part that did not fit is written by a pass of its
  * own. An added component is a value with its own header, and is written in the same way.
+ *
+ * <p>The passes must agree. Once a value has differed between them, those of its class are encoded in memory, in one pass.
  *
  * <p>The bytes do not depend on the limit. Nothing is written of a value that cannot be encoded.
  */
@@ -19,6 +23,23 @@ final class StreamedValue<T> extends Additions.Receiver {
 
     private static final int FIRST_BYTES = 32;
 
+    /** Whether a value of the class has differed between two passes. */
+    private static final ClassValue<AtomicBoolean> CHANGING = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
+        }
+    };
+
+    private static final class ChangedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ChangedException(Class<?> type) {
+            super("a " + type.getName()
+                    + " changed while it was written. Retry, or write a copy or an immutable value");
+        }
+    }
+
     private final Codec<T> layout;
     private final T value;
     private final int limit;
@@ -26,6 +47,9 @@ final class StreamedValue<T> extends Additions.Receiver {
     private @Nullable BoundedOutput entries;
     private @Nullable BoundedOutput scratch;
     private int count;
+
+    /** Combines the fingerprints of the added components that were only measured. */
+    private long measuredComponents;
 
     private StreamedValue(Codec<T> layout, T value, int limit, BoundedOutput body) {
         this.layout = layout;
@@ -36,9 +60,40 @@ final class StreamedValue<T> extends Additions.Receiver {
 
     /** @param limit the largest size of a buffer, at least {@link BoundedOutput#LEAST_LIMIT} */
     static <T> void write(Codec<T> layout, T value, DataOutput out, int limit) throws IOException {
+        try {
+            if (tryWrite(layout, value, out, limit)) {
+                return;
+            }
+        } catch (ChangedException e) {
+            markChanging(value.getClass());
+            throw e; // The stream cannot be rewound.
+        }
+        markChanging(value.getClass());
+        out.write(Additions.encode(layout, value));
+    }
+
+    private static void markChanging(Class<?> type) {
+        if (!CHANGING.get(type).getAndSet(true)) {
+            LoggerFactory.getLogger(Codec.class)
+                    .warn(
+                            "A large {} changed while it was written. From now on, such values are encoded in memory, which"
+                                    + " takes several times their size. To avoid that, write a copy or an immutable value",
+                            type.getName());
+        }
+    }
+
+    /** Returns false, and writes nothing, if the value needs several passes but is known to change. */
+    private static <T> boolean tryWrite(Codec<T> layout, T value, DataOutput out, int limit) throws IOException {
         BoundedOutput body = new BoundedOutput(ByteOutput.borrowBuffer(), limit);
         StreamedValue<T> first = new StreamedValue<>(layout, value, limit, body);
-        first.traverse();
+        try {
+            first.traverse();
+            if (!first.isWhole() && first.changes()) {
+                return false;
+            }
+        } catch (ChangedException e) {
+            return false;
+        }
         // A value that fits takes one call, so that several threads can write rows to a snapshot's stream.
         if (!first.hasHeader() && body.isWhole()) {
             body.copyTo(out);
@@ -52,6 +107,30 @@ final class StreamedValue<T> extends Additions.Receiver {
             stream.flush();
         }
         body.returnBuffer();
+        return true;
+    }
+
+    private boolean isWhole() {
+        return body.isWhole() && (entries == null || entries.isWhole());
+    }
+
+    /** Measures the value again. Without entries, all its bytes come from one pass, so a difference does no harm. */
+    private boolean changes() throws IOException {
+        if (CHANGING.get(value.getClass()).get()) {
+            return true;
+        }
+        if (count == 0) {
+            return false;
+        }
+        long expected = fingerprint();
+        StreamedValue<T> again = new StreamedValue<>(layout, value, limit, new BoundedOutput(null));
+        again.entries = new BoundedOutput(null);
+        again.traverse();
+        return again.fingerprint() != expected;
+    }
+
+    private long fingerprint() throws IOException {
+        return 31 * (31 * (31 * measuredComponents + body.checksum()) + count) + length();
     }
 
     int limit() {
@@ -88,6 +167,7 @@ final class StreamedValue<T> extends Additions.Receiver {
         entries.writeInt((int) length);
         if (length > limit && !entries.hasTarget()) {
             entries.skip(length);
+            measuredComponents = 31 * measuredComponents + added.fingerprint();
         } else {
             long end = entries.length() + length;
             added.writeTo(entries);
@@ -136,8 +216,7 @@ final class StreamedValue<T> extends Additions.Receiver {
 
     private void requireUnchanged(boolean unchanged) throws IOException {
         if (!unchanged) {
-            throw new IOException("a " + value.getClass().getName()
-                    + " changed while it was written. Write a copy or an immutable value");
+            throw new ChangedException(value.getClass());
         }
     }
 }

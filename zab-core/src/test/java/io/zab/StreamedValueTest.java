@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +41,19 @@ class StreamedValueTest {
             return leaves;
         }
     }
+
+    record Stamped(long at, List<Leaf> leaves) {
+        private static final AtomicLong CLOCK = new AtomicLong();
+
+        @Override
+        public long at() {
+            return CLOCK.incrementAndGet();
+        }
+    }
+
+    record Archive(int id, @Since(2) List<Rotating> parts) {}
+
+    record Live(List<Leaf> leaves) {}
 
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
@@ -91,12 +105,66 @@ class StreamedValueTest {
     }
 
     @Test
-    void valueThatChangesBetweenPassesIsRefusedInsteadOfMixingItsRecords() {
-        Rotating value = new Rotating(new ArrayList<>(List.of(leaf("a".repeat(50_000), "of a"), leaf("b", ""))));
+    void valueThatDiffersInEachPassIsWritten() throws IOException {
+        List<Leaf> leaves = List.of(leaf("a".repeat(50_000), "of a"), leaf("b", ""));
+        write(Stamped.class, new Stamped(0, leaves), 1_000);
 
-        assertThatThrownBy(() -> write(Rotating.class, value, 1_000))
+        assertThat(Codec.records(Stamped.class).decode(written.toByteArray()).leaves)
+                .isEqualTo(leaves);
+    }
+
+    @Test
+    void addedComponentThatDiffersInEachPassIsWritten() throws IOException {
+        List<Leaf> leaves = List.of(leaf("a".repeat(50_000), "of a"), leaf("b", ""));
+        write(Archive.class, new Archive(1, List.of(new Rotating(new ArrayList<>(leaves)))), 1_000);
+
+        assertThat(Codec.records(Archive.class)
+                        .decode(written.toByteArray())
+                        .parts
+                        .get(0)
+                        .leaves)
+                .containsExactlyInAnyOrderElementsOf(leaves);
+    }
+
+    @Test
+    void changeAfterTheFirstByteFailsOnlyOneWrite() throws IOException {
+        List<Leaf> leaves = List.of(leaf("a".repeat(50_000), "n".repeat(50_000)), leaf("b", ""));
+        Live value = new Live(new ArrayList<>(leaves));
+        Codec<Live> layout = ((EvolvingCodec<Live>) Codec.records(Live.class)).layout();
+        DataOutputStream changing = new DataOutputStream(written) {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
+                if (StreamedValueTest.this.written.size() == 0) {
+                    value.leaves.set(1, leaf(value.leaves.get(1).text + "b", ""));
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+        assertThatThrownBy(() -> StreamedValue.write(layout, value, changing, 1_000))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("changed while it was written");
+        written.reset();
+        byte[] expected = Codec.records(Live.class).encode(value);
+
+        StreamedValue.write(layout, value, changing, 1_000);
+
+        assertThat(written.toByteArray()).isEqualTo(expected);
+    }
+
+    @Test
+    void unchangingValueIsNotEncodedInMemory() throws IOException {
+        List<Leaf> leaves = Collections.nCopies(1_000, leaf("a".repeat(100), "b"));
+        List<Integer> calls = new ArrayList<>();
+        DataOutputStream out = new DataOutputStream(written) {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                calls.add(length);
+            }
+        };
+        Codec<Branch> layout = ((EvolvingCodec<Branch>) Codec.records(Branch.class)).layout();
+        StreamedValue.write(layout, new Branch(Set.copyOf(leaves), leaves), out, 1_000);
+
+        assertThat(calls).hasSizeGreaterThan(1);
     }
 
     @Test
