@@ -181,6 +181,7 @@ public final class BackupFile implements AutoCloseable {
         try (FileDisk disk = new FileDisk(target.directory())) {
             SnapshotOutput file = new SnapshotOutput(
                     disk, String.valueOf(target.temporary().getFileName()), header, format, highestEpoch);
+            file.syncRarely();
             try {
                 ViewOutput.writeView(view, file, cancelCheck, spaceCheck);
             } finally {

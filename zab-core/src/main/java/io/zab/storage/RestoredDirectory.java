@@ -96,6 +96,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId cluster
         disk.syncDirectory(SegmentName.FOLDER);
         SnapshotOutput snapshot =
                 new SnapshotOutput(disk, Snapshots.path(zxid), header(backup.header()), backup.format());
+        snapshot.syncRarely();
         try (InputStream state = backup.state()) {
             state.transferTo(snapshot);
             snapshot.close();

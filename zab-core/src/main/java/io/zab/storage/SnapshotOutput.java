@@ -15,6 +15,8 @@ final class SnapshotOutput extends OutputStream {
     private static final int FIRST_BYTES = 4096;
     /** Fsync at this interval. The log's fsync on the same disk can wait until all of these bytes are written. */
     private static final long SYNC_BYTES = 4 << 20;
+    /** The interval for a backup or a restored directory, whose disk may be a share with a slow fsync. */
+    private static final long RARE_SYNC_BYTES = 32 << 20;
 
     private static final int MAX_BYTES = SnapshotFormat.CHUNK_HEAD_BYTES + SnapshotFormat.CHUNK_BYTES;
 
@@ -26,6 +28,7 @@ final class SnapshotOutput extends OutputStream {
     private byte[] chunk = new byte[FIRST_BYTES];
 
     private int filled = SnapshotFormat.CHUNK_HEAD_BYTES;
+    private long syncBytes = SYNC_BYTES;
     private long position;
     private long synced;
     private long chunks;
@@ -57,6 +60,11 @@ final class SnapshotOutput extends OutputStream {
             DiskFile.closeAfter(file, e);
             throw e;
         }
+    }
+
+    /** Lengthens the interval between fsyncs, for a file outside a running node's directory. */
+    void syncRarely() {
+        syncBytes = RARE_SYNC_BYTES;
     }
 
     /**
@@ -115,7 +123,7 @@ final class SnapshotOutput extends OutputStream {
         }
         file.write(position, bytes);
         position += length;
-        if (position - synced >= SYNC_BYTES) {
+        if (position - synced >= syncBytes) {
             file.sync();
             synced = position;
         }

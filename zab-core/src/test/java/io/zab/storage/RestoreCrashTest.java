@@ -15,6 +15,8 @@ import io.zab.storage.disk.InMemoryDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -70,6 +72,31 @@ class RestoreCrashTest {
             }
             return true;
         }
+    }
+
+    @Test
+    void restoreOfTenMegabytesSyncsItsSnapshotOnce() throws IOException {
+        Disk source = new InMemoryDisk();
+        try (OutputStream out = new SnapshotOutput(source, "large", backup.header())) {
+            out.write(new byte[10 << 20]);
+        }
+        Disk target = new InMemoryDisk();
+        List<String> calls = new ArrayList<>();
+        ClassLoader loader = getClass().getClassLoader();
+        Disk watched = (Disk) Proxy.newProxyInstance(loader, new Class<?>[] {Disk.class}, (disk, method, arguments) -> {
+            Object result = method.invoke(target, arguments);
+            if (!(result instanceof DiskFile) || !arguments[0].equals(Snapshots.path(ZXID))) {
+                return result;
+            }
+            return Proxy.newProxyInstance(loader, new Class<?>[] {DiskFile.class}, (file, call, values) -> {
+                calls.add(call.getName());
+                return call.invoke(result, values);
+            });
+        });
+
+        RESTORED.write(watched, new BackupFile(source.open("large", false), "large"));
+
+        assertThat(calls).containsOnlyOnce("sync");
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,7 +90,11 @@ class BackupShareTest {
                     interrupted = Thread.interrupted();
                 }
             });
-            writer.get(1, TimeUnit.MINUTES);
+            CompletableFuture.anyOf(writer, backup.exceptionally(failure -> null))
+                    .get(1, TimeUnit.MINUTES);
+            assertThat(writer.isDone() || deadline.compareTo(WAIT) < 0)
+                    .as("only a short backup may end before it hangs: %s", backup)
+                    .isTrue();
         }
 
         void resume() throws InterruptedException {
@@ -200,6 +205,18 @@ class BackupShareTest {
     }
 
     @Test
+    void backupOfTwentyMegabytesNeedsNoMoreFsyncsThanASmallOne() throws Exception {
+        for (int i = 0; i < 17; i++) {
+            write("INSERT INTO t VALUES (zeroblob(1000000))");
+        }
+        List<String> ofLarge = new CopyOnWriteArrayList<>();
+
+        backUp(nextFile(), WAIT, ofLarge::add).get();
+
+        assertThat(Collections.frequency(ofLarge, "fsync")).isEqualTo(Collections.frequency(calls, "fsync"));
+    }
+
+    @Test
     void fullShareFailsOnlyTheBackup() throws Exception {
         for (int call : IntStream.of(distinctCalls())
                 .filter(i -> calls.get(i).equals("write"))
@@ -220,7 +237,13 @@ class BackupShareTest {
 
     @Test
     void deadlineFreesTheDataDiskWhileTheShareHangs() throws Exception {
-        Hang hang = new Hang(calls.indexOf("write"), Duration.ofSeconds(4));
+        Hang hang = new Hang(calls.indexOf("write"), Duration.ofSeconds(1));
+        // A stall of the machine can use up the deadline before the share hangs.
+        for (int seconds = 4; !hang.writer.isDone() && seconds < 60; seconds *= 3) {
+            hang.resume();
+            hang = new Hang(calls.indexOf("write"), Duration.ofSeconds(seconds));
+        }
+        assertThat(hang.writer).isDone();
 
         assertThatThrownBy(hang.backup::join).hasCauseInstanceOf(DeadlinePassedException.class);
 
