@@ -1,6 +1,7 @@
 package io.zab.runtime.apply;
 
 import io.zab.OnDiskState;
+import io.zab.ScannedState;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -116,8 +117,15 @@ public final class StateMachineRunner {
         return capture(() -> machines.snapshot(group, databasePart), false);
     }
 
-    /** Like {@link #copy}, for {@link OnDiskState#integrityCheck}. The view writes nothing, and is null without a database. */
-    public @Nullable Snapshot integrityCheck(OpenViews.Group group, ViewOutput.Check wanted) {
+    /** Whether the node has a database whose views may run beside any other. */
+    public boolean hasIndependentViews() {
+        return machines.machines(true).stream()
+                .anyMatch(
+                        machine -> machine.state() instanceof ScannedState state && state.replicaViewsAreIndependent());
+    }
+
+    /** Like {@link #copy}, for {@link OnDiskState#integrityCheck}. The view writes nothing. */
+    public Snapshot integrityCheck(OpenViews.Group group, ViewOutput.Check wanted) {
         for (MountTable.Machine machine : machines.machines(true)) {
             if (machine.state() instanceof OnDiskState state) {
                 Snapshot check = capture(() -> group.add(state.integrityCheck()), false);
@@ -129,7 +137,7 @@ public final class StateMachineRunner {
                 }));
             }
         }
-        return null;
+        return out -> {};
     }
 
     /** Like {@link #copy}, for the node's own snapshot or checkpoint. */

@@ -194,7 +194,8 @@ final class BackupJob {
     private Zxid write(OpenViews.Group group) throws IOException, ExecutionException, InterruptedException {
         // The views close first, because deleting the file may hang.
         try (NewFile target = NewFile.create(file);
-                BackupViews views = new BackupViews(group, this::requireWanted, new LowDiskLimit(diskLow), log)) {
+                BackupViews views =
+                        new BackupViews(group, this::requireWanted, new LowDiskLimit(diskLow), log::threadName)) {
             viewThreads = views.threads();
             View view = takeView(views);
             views.start();

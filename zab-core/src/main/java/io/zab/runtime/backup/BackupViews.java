@@ -3,51 +3,64 @@ package io.zab.runtime.backup;
 import io.zab.Snapshot;
 import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.mount.OpenViews;
-import io.zab.runtime.support.NodeLog;
 import io.zab.storage.ViewOutput;
 import io.zab.transport.Waiting;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The views of one attempt at a backup, and the threads that write them. Thread-safe.
  *
- * <p>Invariant: none of these threads calls the backup's disk. So a database's copy and integrity check end their read
- * transactions at the speed of the data disk, and a deadline, a restore or a close releases every view.
+ * <p>Invariant: none of these threads calls the backup's disk. So a deadline, a restore or a close releases every view.
+ * An application's views run in order on one thread, because they may share a connection. SQLite's copy and integrity check
+ * have threads of their own, and so end their read transactions at the speed of the data disk.
  */
 final class BackupViews implements AutoCloseable {
     private final OpenViews.Group group;
     private final ViewOutput.Check wanted;
-    private final ViewOutput.Check afterDatabaseWait;
-    private final NodeLog log;
+    private final LowDiskLimit lowDisk;
+    private final UnaryOperator<String> threadNames;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
-    BackupViews(OpenViews.Group group, ViewOutput.Check wanted, ViewOutput.Check afterDatabaseWait, NodeLog log) {
+    BackupViews(
+            OpenViews.Group group, ViewOutput.Check wanted, LowDiskLimit lowDisk, UnaryOperator<String> threadNames) {
         this.group = group;
         this.wanted = wanted;
-        this.afterDatabaseWait = afterDatabaseWait;
-        this.log = log;
+        this.lowDisk = lowDisk;
+        this.threadNames = threadNames;
     }
 
     /** Takes the views, and returns the whole state, which can be written after {@link #start}. Apply thread. */
     Snapshot capture(StateMachineRunner runner) {
-        Snapshot state = runner.copy(group, database -> pipe("backup-database", database, afterDatabaseWait));
+        boolean early = runner.hasIndependentViews();
+        Snapshot state = early ? runner.copy(group, this::pipeDatabase) : runner.copy(group);
         Snapshot check = runner.integrityCheck(group, this::requireWanted);
-        Snapshot verdict = check == null ? out -> {} : pipe("backup-check", check, () -> {});
+        Snapshot verdict = early ? pipe("backup-check", check, this::requireWanted, nanos -> {}) : check;
         Snapshot all = out -> {
             try (group) {
                 state.writeTo(out);
                 verdict.writeTo(out);
             }
         };
-        return pipe("backup-view", all, () -> {});
+        return pipeToDisk(all);
     }
 
-    private Snapshot pipe(String name, Snapshot view, ViewOutput.Check afterWait) {
-        ViewPipe pipe = new ViewPipe(log.threadName(name), view, this::requireWanted, afterWait);
+    /** This pipe is also full while another mount is written, so its own waits do not count. */
+    Snapshot pipeDatabase(Snapshot database) {
+        return pipe("backup-database", database, lowDisk.and(this::requireWanted), nanos -> {});
+    }
+
+    Snapshot pipeToDisk(Snapshot all) {
+        return pipe("backup-view", all, this::requireWanted, lowDisk::countWait);
+    }
+
+    private Snapshot pipe(String name, Snapshot view, ViewOutput.Check check, LongConsumer waits) {
+        ViewPipe pipe = new ViewPipe(threadNames.apply(name), view, check, waits);
         threads.add(pipe.thread());
         return pipe;
     }

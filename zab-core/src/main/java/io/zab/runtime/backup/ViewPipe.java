@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,22 +19,21 @@ import org.jspecify.annotations.Nullable;
  * therefore fail, and release it, while that other thread hangs.
  */
 final class ViewPipe implements Snapshot {
-    static final long POLL_MILLIS = 20;
-
+    private static final long POLL_MILLIS = 20;
     private static final int CHUNKS_MAX = 8;
     private static final byte[] WAKE_UP = {};
 
     private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
     private final ViewOutput.Check wanted;
-    private final ViewOutput.Check afterWait;
+    private final LongConsumer waits;
     private final Thread thread;
     private volatile @Nullable Throwable failure;
     private volatile boolean ended;
 
-    /** @param afterWait runs whenever the pipe has been full for {@link #POLL_MILLIS} */
-    ViewPipe(String name, Snapshot view, ViewOutput.Check wanted, ViewOutput.Check afterWait) {
+    /** @param waits receives the nanoseconds for which the full pipe has blocked the view, in short steps */
+    ViewPipe(String name, Snapshot view, ViewOutput.Check wanted, LongConsumer waits) {
         this.wanted = wanted;
-        this.afterWait = afterWait;
+        this.waits = waits;
         this.thread = Threads.daemon(name, () -> fill(view));
     }
 
@@ -98,9 +98,13 @@ final class ViewPipe implements Snapshot {
             }
             byte[] chunk = Arrays.copyOfRange(bytes, offset, offset + length);
             try {
-                while (!chunks.offer(chunk, POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                boolean added = chunks.offer(chunk);
+                while (!added) {
                     wanted.run();
-                    afterWait.run();
+                    long start = System.nanoTime();
+                    added = chunks.offer(chunk, POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    // Any time beyond the timeout was a pause of this process.
+                    waits.accept(Math.min(System.nanoTime() - start, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)));
                 }
             } catch (InterruptedException e) {
                 throw interrupted();

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class LowDiskLimitTest {
     private static void countWaits(LowDiskLimit limit, long millis) throws IOException {
-        for (long waited = 0; waited < millis; waited += ViewPipe.POLL_MILLIS) {
-            limit.run();
-        }
+        limit.countWait(TimeUnit.MILLISECONDS.toNanos(millis));
+        limit.run();
     }
 
     @Test
@@ -22,7 +22,7 @@ class LowDiskLimitTest {
         low.set(true);
         countWaits(limit, LowDiskLimit.MILLIS);
 
-        assertThatThrownBy(limit::run).hasMessageContaining("Add space to the data disk");
+        assertThatThrownBy(() -> countWaits(limit, 1)).hasMessageContaining("Add space to the data disk");
     }
 
     @Test
