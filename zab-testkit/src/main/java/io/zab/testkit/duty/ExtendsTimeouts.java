@@ -74,9 +74,16 @@ final class ExtendsTimeouts extends PeerInvariant {
     private boolean couldExport(Link link) {
         int own = state.isExportBlocked ? Priorities.CANNOT_EXPORT : Priorities.ROWS_DIFFER;
         return link.session != null
-                && state.voters().contains(link.peer)
+                && mayBeVoter(link.peer)
                 && link.session.acknowledged.equals(state.log.last().zxid())
                 && (link.latest == null || link.latest.own().priority() > own);
+    }
+
+    /** A voter whose removal is still pending can lead too. */
+    private boolean mayBeVoter(PeerId peer) {
+        return state.voters().contains(peer)
+                || state.log.mayBeActive().stream()
+                        .anyMatch(each -> each.voters().containsKey(peer));
     }
 
     private void timedOut(long since, Duration limit) {

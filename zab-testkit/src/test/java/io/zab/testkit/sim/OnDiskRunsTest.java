@@ -58,6 +58,11 @@ class OnDiskRunsTest {
     }
 
     @Test
+    void prospectiveLeaderMayGiveWayToAVoterWhoseRemovalIsPending() {
+        assertThat(failures(108, 108)).isEmpty();
+    }
+
+    @Test
     @Tag("long")
     void manyRunsReachEveryCaseAndKeepAllInvariants() {
         long seeds = TestSize.of(300, 3000);
