@@ -1,9 +1,10 @@
 /**
  * Runnable examples, and the entry point of {@code zab-examples.jar}.
  *
- * <p>The packages {@code lock}, {@code election}, {@code queue}, {@code config}, {@code work} and {@code typed} each
- * hold one example to copy from. It runs three nodes in memory, and prints what happens when one fails. {@code counter}
- * is the smallest state machine. {@code tools} has the commands {@code demo}, {@code bench} and {@code simulate}.
+ * <p>Start with {@link io.zab.examples.typed.ThreeNodes}. The packages {@code lock}, {@code election}, {@code job},
+ * {@code queue}, {@code config}, {@code work} and {@code typed} hold further examples to copy from. Each runs three nodes
+ * in memory, and prints what happens when one fails. {@code counter} shows the untyped API, which new code rarely needs.
+ * {@code tools} has the commands {@code demo}, {@code bench} and {@code simulate}.
  */
 @NullMarked
 package io.zab.examples;
