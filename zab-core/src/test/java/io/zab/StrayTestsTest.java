@@ -1,5 +1,7 @@
 package io.zab;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,6 +56,16 @@ class StrayTestsTest {
                                 .toList());
     }
 
+    @Test
+    void acceptsAProgramThatIsNotSavedAsUtf8(@TempDir Path root) throws IOException {
+        Files.createDirectory(root.resolve("samples"));
+        Files.createFile(root.resolve("pom.xml"));
+        Files.writeString(root.resolve("Latin.java"), "// caf\u00e9", ISO_8859_1);
+        Files.writeString(root.resolve("Wide.java"), "class Wide {}", UTF_16);
+
+        assertThat(strayTests(root)).isEmpty();
+    }
+
     private static List<Path> strayTests(Path root) throws IOException {
         List<Path> projects = new ArrayList<>(children(root.resolve("samples")));
         projects.removeIf(sample -> !Files.exists(sample.resolve("pom.xml")));
@@ -78,7 +90,7 @@ class StrayTestsTest {
                 }
             } else if (name.matches(".*Tests?\\.(java|kt)")
                     || (name.matches(".*\\.(java|kt)")
-                            && JUNIT.matcher(Files.readString(path)).find())) {
+                            && JUNIT.matcher(Files.readString(path, ISO_8859_1)).find())) {
                 tests.add(path);
             }
         }
@@ -87,7 +99,7 @@ class StrayTestsTest {
 
     private static List<Path> children(Path folder) throws IOException {
         try (Stream<Path> paths = Files.list(folder)) {
-            return paths.toList();
+            return paths.filter(Files::isReadable).toList();
         }
     }
 }

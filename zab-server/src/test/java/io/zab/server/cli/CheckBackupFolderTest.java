@@ -123,7 +123,7 @@ class CheckBackupFolderTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A symbolic link needs a privilege")
     void followsLinksButNoLoop() throws Exception {
         Path share = writeAndBackUp(cluster, "share/1.backup").getParent();
         Files.createSymbolicLink(share.resolve("loop"), share);
