@@ -51,13 +51,18 @@ final class Results {
                 .sorted(Comparator.comparing(Entry::row))
                 .collect(Collectors.groupingBy(
                         entry -> entry.figure().label(), LinkedHashMap::new, Collectors.toList()));
-        MarkdownTable table = new MarkdownTable(
-                1, "Measurement | zab (range) | ZooKeeper (range) | ZooKeeper, tuned (range) | Ratio to the better");
+        boolean hasTuned = entries.stream().anyMatch(entry -> entry.system() == Product.ZOOKEEPER_TUNED);
+        String lastColumns = hasTuned ? "ZooKeeper, tuned (range) | Ratio to the better" : "Ratio";
+        MarkdownTable table = new MarkdownTable(1, "Measurement | zab (range) | ZooKeeper (range) | " + lastColumns);
         lines.forEach((label, line) -> {
             List<Figure> zab = figures(line, Product.ZAB);
             List<Figure> zooKeeper = figures(line, Product.ZOOKEEPER);
             List<Figure> tuned = figures(line, Product.ZOOKEEPER_TUNED);
-            table.add(label, cell(zab), cell(zooKeeper), cell(tuned), ratio(zab, better(zooKeeper, tuned)));
+            if (hasTuned) {
+                table.add(label, cell(zab), cell(zooKeeper), cell(tuned), ratio(zab, better(zooKeeper, tuned)));
+            } else {
+                table.add(label, cell(zab), cell(zooKeeper), ratio(zab, zooKeeper));
+            }
         });
         return table + (failures.isEmpty() ? "" : "\n" + String.join("", failures));
     }

@@ -36,8 +36,12 @@ public final class ZookeeperCommand implements Callable<Integer> {
             description = "Rows to measure: ${COMPLETION-CANDIDATES}. The default is all.")
     private List<Row> rows = List.of(Row.values());
 
-    @Option(names = "--systems", split = ",", paramLabel = "SYSTEM", description = "Systems to measure.")
-    private List<Product> systems = List.of(Product.values());
+    @Option(
+            names = "--systems",
+            split = ",",
+            paramLabel = "SYSTEM",
+            description = "Systems to measure: ${COMPLETION-CANDIDATES}.")
+    private List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER);
 
     @Option(names = "--warmup", description = WarmUp.HELP)
     private double warmup = WarmUp.DEFAULT_SECONDS;

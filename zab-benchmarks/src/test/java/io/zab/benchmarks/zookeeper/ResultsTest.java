@@ -22,7 +22,7 @@ class ResultsTest {
         results.add(Row.W1, Product.ZOOKEEPER, new Figure("writes", true, 1_500));
 
         assertThat(results.markdown())
-                .endsWith("| writes | 3,000 (2,000 to 9,000) | 1,500 | - | 2.00 |\n| restart | 2 | 8 | - | 4.00 |\n");
+                .endsWith("| writes | 3,000 (2,000 to 9,000) | 1,500 | 2.00 |\n| restart | 2 | 8 | 4.00 |\n");
         assertThat(results.hasFailures()).isFalse();
     }
 
@@ -44,7 +44,7 @@ class ResultsTest {
         results.add(Row.IDLE, Product.ZOOKEEPER, Figure.cost("log writes", 3));
         results.add(Row.HEAP, Product.ZOOKEEPER, Figure.cost("heap", 5));
 
-        assertThat(results.markdown()).contains("| log writes | 0 | 3 | - | - |", "| heap | - | 5 | - | - |");
+        assertThat(results.markdown()).contains("| log writes | 0 | 3 | - |", "| heap | - | 5 | - |");
     }
 
     @Test

@@ -27,6 +27,7 @@ class ZookeeperCommandTest {
     @Tag("long")
     void measuresZabAndBothSettingsOfZooKeeper() {
         int status = run(
+                "--systems=zab,zookeeper,zookeeper-tuned",
                 "--rows=w16,mixed,watchers,idle",
                 "--warmup=0.1",
                 "--seconds=0.1",
