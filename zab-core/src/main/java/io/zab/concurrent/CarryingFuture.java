@@ -19,6 +19,9 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
     @Nullable
     Demand demand;
 
+    /** Set by {@code orTimeout} and {@code completeOnTimeout} if there is a demand. The JDK's timer may poll this future. */
+    volatile boolean hasTimeout;
+
     /** Records that the latest stage belongs to zab or the JDK, and does not use the result. */
     abstract void countOwnStage();
 
@@ -118,6 +121,7 @@ abstract class CarryingFuture<T extends @Nullable Object> extends CompletableFut
     public final CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
         if (demand != null && action.getClass().getNestHost() == CompletableFuture.class) {
             // With this stage, orTimeout and completeOnTimeout only cancel their timer.
+            hasTimeout = true;
             CompletableFuture<T> derived = super.whenComplete(action);
             countOwnStage();
             reclaimGrant().ifPresent(Request::submitCompletion);
