@@ -16,6 +16,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import scala.collection.immutable.ArraySeq;
+import scala.collection.immutable.ListMap;
+import scala.collection.immutable.ListSet;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks which elements of a library's collection, and which of their fields, count as replicated state. */
 class CollectionElementsTest {
@@ -140,6 +144,27 @@ class CollectionElementsTest {
     void reportsLostDataThatImplementsAnInterfaceWithOneMethod() {
         assertThat(lostFromMultimap(new Job(1))).startsWith("this.index");
         assertThat(lostFromMultimap(new Booking())).startsWith("this.index");
+    }
+
+    static List<Function<Object, Object>> scalaHolders() {
+        return List.of(
+                it -> CollectionConverters.asScala(List.of(it)),
+                it -> CollectionConverters.asScala(List.of(it)).toVector(),
+                it -> ArraySeq.unsafeWrapArray(new Object[] {it}),
+                it -> new ListMap<Integer, Object>().updated(1, it),
+                it -> new ListSet<Object>().incl(it));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scalaHolders")
+    void reportsLostFieldOfATaskInAScalaCollection(Function<Object, Object> holder) {
+        Display before = new Display();
+        Display after = new Display();
+        before.sold(7);
+        assertThat(restoredAs(holder.apply(before), holder.apply(after))).startsWith("this.index");
+
+        after.sold(7);
+        assertThat(restoredAs(holder.apply(before), holder.apply(after))).isNull();
     }
 
     @Test

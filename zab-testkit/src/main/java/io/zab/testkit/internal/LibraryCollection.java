@@ -101,7 +101,8 @@ record LibraryCollection(String supertype, Shape shape, Function<Object, List<En
 
     /** These keep their elements in ordinary fields, so the rules for the application's own fields apply to the elements. */
     private static final String TRANSPARENT =
-            "vavr.collection.(LinearSeq|Array|Linked\\w+)|scala.collection.immutable.(List|Queue|Map.Map\\d|Set.Set\\d)";
+            "vavr.collection.(LinearSeq|Array|Linked\\w+)|JavaCollectionWrappers.J\\w+"
+                    + "|scala.collection.immutable.(List|Queue|Vector|ArraySeq|ListMap|ListSet|Map.Map\\d|Set.Set\\d)";
 
     /** These often hold a node's listeners. Elsewhere, an object such as a {@code Runnable} counts as a replicated task. */
     private static final String REGISTRIES =
