@@ -292,7 +292,8 @@ final class NodeOptions {
             problems.add("dataDir(...) is missing: give this node its own directory on a local disk"
                     + (observer ? ", or set scratchDir(...)" : ""));
         } else if (directory != null && storage != null) {
-            problems.add("dataDir(" + directory + ") and storage(...) are both set: use only one of them");
+            problems.add("dataDir(" + directory + ") and storage(...) are both set: use only one of them."
+                    + " A test cluster sets a storage, so use storage(Storage.directory(path)) there");
         }
         if (transport == null) {
             problems.add("transport(...) is missing: use NettyTransport.plaintext(), for example, or an"

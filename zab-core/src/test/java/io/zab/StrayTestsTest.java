@@ -23,7 +23,8 @@ class StrayTestsTest {
     @Test
     void everyTestFileLiesInAModuleOrASample() throws IOException {
         assertThat(strayTests(Path.of("..")))
-                .as("No build runs these tests. Move each to src/test/java of a module or a sample")
+                .as("No build runs these tests. Move each to src/test/java of a module or a sample."
+                        + " Keep projects of your own outside the clone")
                 .isEmpty();
     }
 

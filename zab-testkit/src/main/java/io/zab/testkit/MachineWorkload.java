@@ -241,7 +241,8 @@ final class MachineWorkload<M extends StateMachine> implements Workload, AutoClo
     private static String line(Throwable e) {
         StackTraceElement last = null;
         for (StackTraceElement frame : e.getStackTrace()) {
-            if (frame.getClassName().equals(MachineWorkload.class.getName())) {
+            if (frame.getClassName().equals(MachineWorkload.class.getName())
+                    || frame.getClassName().equals(TypedSimulationBuilder.class.getName())) {
                 break;
             }
             last = frame;

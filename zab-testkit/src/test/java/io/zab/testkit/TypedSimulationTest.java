@@ -142,7 +142,8 @@ class TypedSimulationTest {
                 .checkEach(table -> assertThat(table.puts).as("few puts").isLessThan(3))
                 .build();
 
-        assertThatThrownBy(() -> simulation.run(20)).hasMessageContaining("few puts");
+        assertThatThrownBy(() -> simulation.run(20))
+                .hasMessageContainingAll("few puts", "Check (TypedSimulationTest.java:");
     }
 
     @Test
