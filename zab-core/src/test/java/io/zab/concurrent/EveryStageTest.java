@@ -97,7 +97,8 @@ class EveryStageTest {
 
         owner.grant();
 
-        assertThat(any).isCompletedWithValue(ScriptedGrant.HOLD);
+        // The thread of an asynchronous stage may be the one that completes the other dependents.
+        assertThat(any.get()).isEqualTo(ScriptedGrant.HOLD);
         owner.assertKept();
     }
 
