@@ -12,6 +12,7 @@ import io.zab.recipes.internal.state.Budget;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,10 @@ class SmallHeapTest {
 
     /** Restarts a node, and stops at the moment at which it has caught up. */
     private void restart(int id, int capacityKib) {
+        catchUp(launch(id, capacityKib));
+    }
+
+    private ScriptedCluster.Node launch(int id, int capacityKib) {
         cluster.restart(id);
         ScriptedCluster.Node node = cluster.node(id);
         node.heapBytes = 8L * capacityKib * KIB;
@@ -80,6 +85,10 @@ class SmallHeapTest {
         declareProcess(id);
         node.garbageBytes = node.heapBytes;
         node.notReadyReason = "it is not up to date yet";
+        return node;
+    }
+
+    private void catchUp(ScriptedCluster.Node node) {
         cluster.run();
         node.notReadyReason = null;
     }
@@ -122,6 +131,35 @@ class SmallHeapTest {
         assertThat(problem(3)).isPresent();
         deploy(3, 1000);
         assertThat(problem(3)).isEmpty();
+    }
+
+    @Test
+    void canaryThatWasJustUndoneDoesNotCountAsSmallForTheNextOne() throws IOException {
+        startAll(1000);
+        fillTo(500, 10_000);
+        deploy(2, 400);
+
+        restart(2, 1000);
+        cluster.advance(Duration.ofMillis(200));
+        ScriptedCluster.Node next = launch(3, 400);
+        next.catchUpBySnapshot();
+        catchUp(next);
+        cluster.advance(CHECKS);
+
+        assertThat(accepts(10_000)).isTrue();
+        assertThat(problem(3)).isPresent();
+    }
+
+    @Test
+    void largerHeapRaisesTheLimitAsSoonAsItsVoterHasCaughtUp() {
+        startAll(1000);
+        deploy(3, 400);
+        fillTo(2000, 10_000);
+
+        restart(3, 1000);
+        cluster.advance(Duration.ofMillis(200));
+
+        assertThat(accepts(10_000)).isTrue();
     }
 
     @Test
