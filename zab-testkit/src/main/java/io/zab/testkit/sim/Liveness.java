@@ -25,6 +25,9 @@ final class Liveness {
      */
     static final long FIXED_NANOS = 3_000_000_000L;
 
+    /** For how many disk-stall limits a prospective leader waits for a write that its quorum needs. */
+    private static final int SLOW_DISK_LIMITS = 30;
+
     private static final int QUIET = 3;
     /** The number of leader changes tolerated because of peers outside the healthy quorum. */
     private static final int CHANGES = 20;
@@ -36,6 +39,9 @@ final class Liveness {
     private final QuorumView state;
     private final long healed;
     private final long timeout;
+    /** The time that an outdated leader may have spent waiting for a disk outside the healthy quorum. */
+    private long diskWait;
+
     private long electedAfter = -1;
     private long idleAfter = -1;
     private boolean wasLed;
@@ -53,7 +59,7 @@ final class Liveness {
     void check(long until) {
         wasLed = state.leader() != null;
         List<Probe> asked = submitEverywhere();
-        if (!hasLeader(until) || !runUntilIdle(healed, until)) {
+        if (!hasLeader(until) || !runUntilIdle(healed + diskWait, until)) {
             return;
         }
         idleAfter = simulation.now() - healed;
@@ -171,7 +177,11 @@ final class Liveness {
                     return false;
                 }
             }
-            if (simulation.now() > healed + ELECTION_TIMEOUTS * timeout + slackNanos() + 2 * options.snapshotNanos()) {
+            if (diskWait == 0 && !healthyQuorum.isAll() && state.outdatedLeaderAwaitsADisk()) {
+                diskWait = SLOW_DISK_LIMITS * options.timings.diskStall().toNanos();
+            }
+            long limit = ELECTION_TIMEOUTS * timeout + slackNanos() + 2 * options.snapshotNanos() + diskWait;
+            if (simulation.now() > healed + limit) {
                 throw missedGoal(healed);
             }
         }

@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import io.zab.PeerId;
 import io.zab.Role;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.Quorums;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Inspects the peers of the healthy quorum for the liveness checks, and describes what each is waiting for. */
@@ -69,6 +72,40 @@ final class QuorumView {
             }
         }
         return followers;
+    }
+
+    /**
+     * Returns whether a prospective leader waits for a stalled disk outside the healthy quorum, because its own log is too
+     * old to show that the healthy quorum suffices.
+     */
+    boolean outdatedLeaderAwaitsADisk() {
+        for (int id : healthyQuorum.peers()) {
+            SimProcess process = simulation.process(id);
+            if (process != null && process.model().role() == Role.LEADING) {
+                PeerStatus status = process.status();
+                if (!status.established()
+                        && needsAnOutsider(status)
+                        && status.peers().stream().anyMatch(this::isStalledOutsider)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A log without a seal needs all voters (rule B3), and any other a majority of each set of voters that it names. */
+    private boolean needsAnOutsider(PeerStatus status) {
+        Set<PeerId> healthy = healthyQuorum.peers().stream().map(PeerId::of).collect(Collectors.toSet());
+        PeerMembers members = status.members();
+        return status.bootstrapped()
+                ? Stream.of(members.voters(), members.pendingVoters())
+                        .anyMatch(voters -> !voters.isEmpty() && !Quorums.isMajority(healthy, voters))
+                : !healthy.containsAll(members.voters());
+    }
+
+    private boolean isStalledOutsider(PeerStatus.Other other) {
+        return !healthyQuorum.has(other.peer().value())
+                && other.diskWaitNanos() > options.timings.diskStall().toNanos();
     }
 
     /**
