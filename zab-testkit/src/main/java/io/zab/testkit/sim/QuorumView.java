@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +94,8 @@ final class QuorumView {
 
     /** A log without a seal needs all voters (rule B3), and any other a majority of each set of voters that it names. */
     private boolean needsAnOutsider(PeerStatus status) {
-        Set<PeerId> healthy = healthyQuorum.peers().stream().map(PeerId::of).collect(Collectors.toSet());
+        Set<PeerId> healthy = new TreeSet<>();
+        healthyQuorum.peers().forEach(id -> healthy.add(PeerId.of(id)));
         PeerMembers members = status.members();
         return status.bootstrapped()
                 ? Stream.of(members.voters(), members.pendingVoters())
