@@ -63,8 +63,8 @@ final class HealPhase {
                 simulation.machines().pause(id, FOR_EVER);
             }
             case 3 -> {
-                // Only if no other outside peer is up, since that peer could lead a quorum that needs this disk. See
-                // the limits in docs/internals/simulator.md.
+                // Only if no other outside peer is up, since that peer could lead a quorum that needs this disk. A
+                // healthy peer without a seal also needs it, for a limited time. See docs/internals/simulator.md.
                 outsideIsDown = true;
                 simulation.note(id, "stays", "with a stalled disk", how);
                 simulation.machines().stallDisk(id, FOR_EVER);

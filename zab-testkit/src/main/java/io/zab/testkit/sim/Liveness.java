@@ -25,7 +25,7 @@ final class Liveness {
      */
     static final long FIXED_NANOS = 3_000_000_000L;
 
-    /** For how many disk-stall limits a prospective leader waits for a write that its quorum needs. */
+    /** The longest wait of an election for one write, in disk-stall limits. It equals the constant in {@code ElectionState}. */
     private static final int SLOW_DISK_LIMITS = 30;
 
     private static final int QUIET = 3;
@@ -39,8 +39,8 @@ final class Liveness {
     private final QuorumView state;
     private final long healed;
     private final long timeout;
-    /** The time that an outdated leader may have spent waiting for a disk outside the healthy quorum. */
-    private long diskWait;
+    /** Extra time for a leader without a seal that waits for a disk outside the healthy quorum. */
+    private long diskAllowanceNanos;
 
     private long electedAfter = -1;
     private long idleAfter = -1;
@@ -59,7 +59,7 @@ final class Liveness {
     void check(long until) {
         wasLed = state.leader() != null;
         List<Probe> asked = submitEverywhere();
-        if (!hasLeader(until) || !runUntilIdle(healed + diskWait, until)) {
+        if (!hasLeader(until) || !runUntilIdle(healed, diskAllowanceNanos, until)) {
             return;
         }
         idleAfter = simulation.now() - healed;
@@ -177,10 +177,10 @@ final class Liveness {
                     return false;
                 }
             }
-            if (diskWait == 0 && !healthyQuorum.isAll() && state.outdatedLeaderAwaitsADisk()) {
-                diskWait = SLOW_DISK_LIMITS * options.timings.diskStall().toNanos();
+            if (!healthyQuorum.isAll()) {
+                state.stalledVotersOfAnUnsealedLeader().forEach(this::allowForStalledDisk);
             }
-            long limit = ELECTION_TIMEOUTS * timeout + slackNanos() + 2 * options.snapshotNanos() + diskWait;
+            long limit = ELECTION_TIMEOUTS * timeout + slackNanos() + 2 * options.snapshotNanos() + diskAllowanceNanos;
             if (simulation.now() > healed + limit) {
                 throw missedGoal(healed);
             }
@@ -189,13 +189,20 @@ final class Liveness {
         return true;
     }
 
-    /** Runs until the cluster is idle. Returns false if the run ends first. */
-    private boolean runUntilIdle(long until) {
-        return runUntilIdle(simulation.now(), until);
+    /** The voter reports the age of its write by its own clock, which may still run slow. */
+    private void allowForStalledDisk(int id) {
+        long wait = SLOW_DISK_LIMITS * options.timings.diskStall().toNanos();
+        diskAllowanceNanos =
+                Math.max(diskAllowanceNanos, simulation.machines().clock(id).virtualNanosFor(wait));
     }
 
-    private boolean runUntilIdle(long begun, long until) {
-        long end = begun + IDLE_TIMEOUTS * timeout + slackNanos() + workNanos();
+    /** Runs until the cluster is idle. Returns false if the run ends first. */
+    private boolean runUntilIdle(long until) {
+        return runUntilIdle(simulation.now(), 0, until);
+    }
+
+    private boolean runUntilIdle(long begun, long extraNanos, long until) {
+        long end = begun + IDLE_TIMEOUTS * timeout + slackNanos() + workNanos() + extraNanos;
         while (state.unmet(LivenessGoal.IDLE) != null) {
             for (int i = 0; i < 50; i++) {
                 if (!simulation.stepLiveness(until)) {

@@ -2,7 +2,6 @@ package io.zab.testkit.sim;
 
 import io.zab.PeerId;
 import io.zab.Role;
-import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.Quorums;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Inspects the peers of the healthy quorum for the liveness checks, and describes what each is waiting for. */
@@ -74,33 +72,24 @@ final class QuorumView {
     }
 
     /**
-     * Returns whether a prospective leader waits for a stalled disk outside the healthy quorum, because its own log is too
-     * old to show that the healthy quorum suffices.
+     * Returns the voters outside the healthy quorum whose stalled disks delay a prospective leader without a seal. Such
+     * a leader needs all voters (rule B3).
      */
-    boolean outdatedLeaderAwaitsADisk() {
+    List<Integer> stalledVotersOfAnUnsealedLeader() {
+        List<Integer> stalled = new ArrayList<>();
         for (int id : healthyQuorum.peers()) {
             SimProcess process = simulation.process(id);
             if (process != null && process.model().role() == Role.LEADING) {
                 PeerStatus status = process.status();
-                if (!status.established()
-                        && needsAnOutsider(status)
-                        && status.peers().stream().anyMatch(this::isStalledOutsider)) {
-                    return true;
+                if (!status.established() && !status.bootstrapped()) {
+                    status.peers().stream()
+                            .filter(other -> status.members().voters().contains(other.peer()))
+                            .filter(this::isStalledOutsider)
+                            .forEach(other -> stalled.add(other.peer().value()));
                 }
             }
         }
-        return false;
-    }
-
-    /** A log without a seal needs all voters (rule B3), and any other a majority of each set of voters that it names. */
-    private boolean needsAnOutsider(PeerStatus status) {
-        Set<PeerId> healthy = new TreeSet<>();
-        healthyQuorum.peers().forEach(id -> healthy.add(PeerId.of(id)));
-        PeerMembers members = status.members();
-        return status.bootstrapped()
-                ? Stream.of(members.voters(), members.pendingVoters())
-                        .anyMatch(voters -> !voters.isEmpty() && !Quorums.isMajority(healthy, voters))
-                : !healthy.containsAll(members.voters());
+        return stalled;
     }
 
     private boolean isStalledOutsider(PeerStatus.Other other) {

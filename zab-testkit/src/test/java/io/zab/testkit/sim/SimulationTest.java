@@ -51,6 +51,20 @@ class SimulationTest {
         assertAllPass(seeds(FIRST_SEEDS + 1, SHORT_CAMPAIGN_SEEDS).toList());
     }
 
+    /** In this seed, a leader without a seal waits for peer 1, which measures its hung write with its own clock. */
+    @Test
+    @Tag("integration")
+    void timeLimitAllowsForTheSlowClockOfAStalledVoter() {
+        Plan plan = Plan.of(253928980505L);
+        Simulation simulation = Worlds.OWN.make(plan, null, 1);
+        simulation.run(plan.steps());
+        simulation.machines().clock(1).setRate(simulation.now(), 500);
+
+        simulation.run(Long.MAX_VALUE);
+
+        assertThat(simulation.healTime()).isNotNull();
+    }
+
     @Test
     @Tag("long")
     void invariantsHoldUnderAllFaults() throws IOException {
