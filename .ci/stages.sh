@@ -21,7 +21,7 @@ skip() {
 
 list_stages() {
   for name in "${names[@]}"; do
-    printf '%-14s %s\n' "$name" "${descriptions[$name]}"
+    printf '%-16s %s\n' "$name" "${descriptions[$name]}"
   done
 }
 
