@@ -101,7 +101,7 @@ record EarlyUse(SqlText statement, @Nullable Object column, Throwable failure) {
     /** Returns null if the statement does not compile. */
     private @Nullable List<String> columns(Database db) throws SQLException {
         try (PreparedStatement compiled = db.connection.prepareStatement(statement.sql())) {
-            return List.of(((CoreResultSet) compiled.getMetaData()).colsMeta);
+            return List.of(DriverVersion.columnsOf((CoreResultSet) compiled.getMetaData()));
         } catch (SQLException e) {
             if (Failures.isLocal(e)) {
                 throw e;

@@ -20,7 +20,7 @@ final class KeptStatement extends JDBC4PreparedStatement {
         super(connection, compiled);
         this.source = source;
         this.text = text;
-        this.columns = rs.colsMeta;
+        this.columns = DriverVersion.columnsOf(rs);
     }
 
     /** Passes on the bound values as the driver has converted them. */

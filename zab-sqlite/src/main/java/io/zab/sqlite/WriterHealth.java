@@ -15,7 +15,7 @@ final class WriterHealth {
 
     IllegalStateException fail(Throwable cause) {
         failure = cause;
-        return new IllegalStateException(
-                "SQLite has failed on this node: " + cause + ". Check its disk and memory", cause);
+        String advice = cause instanceof LinkageError ? "" : ". Check its disk and memory";
+        return new IllegalStateException("SQLite has failed on this node: " + cause + advice, cause);
     }
 }
