@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log with group commit: it performs all queued operations in order, fsyncs once, and reports them durable.
+ * Writes the log with group commit: it performs the queued operations in order, fsyncs once, and reports them durable.
+ * A large backlog takes several such groups.
  *
  * <p>Any failure stops the node. A failed fsync is never retried, because the unwritten pages may already be marked
  * clean; the next start rewrites the records that may not have been fsynced. This thread is never interrupted, because
@@ -25,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogThread implements Runnable {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The most bytes of batches in one fsync, unless a single batch is larger. On a volume with a cap on its throughput,
+     * a larger group could take so long that the disk counts as stalled (rule L8).
+     */
+    private static final long GROUP_BYTES_MAX = 4 << 20;
 
     private final Store store;
     private final Runnable afterStoreClosed;
@@ -139,9 +146,18 @@ public final class LogThread implements Runnable {
 
     private void execute(List<List<LogWork>> rounds) throws Exception {
         long performed = 0;
-        for (List<LogWork> round : rounds) {
-            for (LogWork next : round) {
+        long groupBytes = 0;
+        for (int i = 0; i < rounds.size(); i++) {
+            for (LogWork next : rounds.get(i)) {
                 if (next instanceof LogWork.Perform perform) {
+                    if (perform.op() instanceof StoreOp.Append append) {
+                        int bytes = append.batch().lengthBytes();
+                        if (groupBytes > 0 && groupBytes + bytes > GROUP_BYTES_MAX) {
+                            syncThrough(performed);
+                            groupBytes = 0;
+                        }
+                        groupBytes += bytes;
+                    }
                     store.perform(perform.op());
                     rollbackMarkerWritten |= perform.op() instanceof StoreOp.Condemn;
                     performed = perform.number();
@@ -153,14 +169,19 @@ public final class LogThread implements Runnable {
                     file.write().run();
                 }
             }
+            // Durable batches no longer count against flow control, so they must not stay on the heap.
+            rounds.set(i, List.of());
         }
         if (performed > 0) {
-            NodeMetrics.Span fsync = log.metrics().beginFsync();
-            store.sync();
-            fsync.end(null);
-            long durable = performed;
-            protocol.deliverHere(peer -> peer.stored(durable));
+            syncThrough(performed);
         }
+    }
+
+    private void syncThrough(long performed) throws IOException {
+        NodeMetrics.Span fsync = log.metrics().beginFsync();
+        store.sync();
+        fsync.end(null);
+        protocol.deliverHere(peer -> peer.stored(performed));
     }
 
     private void closeStore() {

@@ -9,26 +9,28 @@ import ch.qos.logback.core.read.ListAppender;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.BatchBuilder;
 import io.zab.message.ReadOp;
+import io.zab.message.RecordKind;
 import io.zab.message.StoreOp;
 import io.zab.runtime.FakeStore;
-import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
-import io.zab.runtime.admission.Permits;
-import io.zab.runtime.status.Scopes;
-import io.zab.runtime.status.StatusBoard;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.NodeLog;
-import io.zab.runtime.support.RoundRunner;
 import io.zab.runtime.support.RuntimeMark;
-import io.zab.runtime.support.StopSignal;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 @Timeout(30)
@@ -37,23 +39,8 @@ class LogThreadTest {
     private final Mailbox<Input> protocol = new Mailbox<>();
     private final List<String> failures = new ArrayList<>();
     private final NodeLog nodeLog = new NodeLog("test", PeerId.of(1));
-    private final LogThread log = new LogThread(
-            new NodeStore(
-                    store,
-                    new StoreUsers(),
-                    new DiskSpace(
-                            store,
-                            0,
-                            Scopes.of(
-                                    protocol,
-                                    new StatusBoard(
-                                            "test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking()),
-                                    nodeLog))),
-            Runnable::run,
-            () -> {},
-            new RoundRunner(protocol, new StopSignal(protocol, "test", nodeLog), nodeLog.watchdog()),
-            (reason, what, cause) -> failures.add(reason + ": " + what),
-            nodeLog);
+    private final LogThread log =
+            LogThreads.of(store, protocol, (reason, what, cause) -> failures.add(reason + ": " + what), nodeLog);
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -98,6 +85,26 @@ class LogThreadTest {
 
         assertThat(store.calls).containsExactly("perform 1:1", "perform 1:2", "perform 1:3", "sync", "close");
         assertThat(protocol.poll()).as("one report for all").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000 1000 1000 1000, ppppsc", "1000 1000 1000 1000 1000 3000 1000, ppppsppspsc", "9000 1 9000, pspspsc"
+    })
+    void oneSyncCoversAtMostFourMebibytesOrOneBatch(String kibibytes, String initialsOfCalls) {
+        long number = 0;
+        for (String size : kibibytes.split(" ", -1)) {
+            Batch batch = new BatchBuilder(Zxid.of(1, number), Zxid.of(1, number + 1), 0, 0)
+                    .add(RecordKind.TRANSACTION, ByteBuffer.allocate(Integer.parseInt(size) << 10))
+                    .build();
+            log.enqueue(List.of(new LogWork.Perform(++number, new StoreOp.Append(batch))));
+        }
+        log.close();
+
+        log.run();
+
+        assertThat(store.calls.stream().map(call -> call.substring(0, 1)).collect(Collectors.joining()))
+                .isEqualTo(initialsOfCalls);
+        assertThat(protocol.poll()).as("one report for each sync").hasSize(Collections.frequency(store.calls, "sync"));
     }
 
     /** Otherwise the last group of an idle log would never be proven durable. */
