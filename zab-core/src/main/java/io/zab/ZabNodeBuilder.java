@@ -462,7 +462,8 @@ public final class ZabNodeBuilder {
      * Sets exactly how often the node takes a snapshot; whichever limit is reached first triggers it.
      *
      * <p>Without this call, the limits are 100,000 transactions and 256 MiB. If the last snapshot exceeds 16 MiB, the node
-     * then also waits for a log of half that size, unless disk space is short or a replay would take too long.
+     * then also waits for a log of half that size, unless disk space is short or a replay would take too long. Each of
+     * three or more voters ends this default interval up to a third early, so that they do not write their snapshots together.
      *
      * <p>So that an idle cluster also takes snapshots, each new epoch and each node start counts as one hundredth of
      * {@code transactions}, but at most 1,000.

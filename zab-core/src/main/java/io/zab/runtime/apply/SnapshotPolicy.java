@@ -6,6 +6,7 @@ import io.zab.protocol.DriverSettings;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from the sizes of the log and the state whether a snapshot is worth its cost. Confined to the apply thread, except
@@ -44,6 +45,7 @@ public final class SnapshotPolicy {
     private final long everyBytes;
     private final LongSupplier spareDiskBytes;
     private final BooleanSupplier replaying;
+    private final @Nullable SnapshotTurns turns;
 
     /** What an early snapshot must save. It follows the interval, so an unlimited interval rules out early ones too. */
     private final long savingBytesMin;
@@ -57,14 +59,21 @@ public final class SnapshotPolicy {
     private long logBytes;
     private long applyNanos;
     private long peakBytes;
+    private boolean hadTurn;
 
     /**
      * Creates a policy that extends its interval for a large state and during a replay, while the disk has space for that.
      *
      * @param spareDiskBytes the free space above the reserve
+     * @param turns may end an interval early
      */
     public SnapshotPolicy(
-            long everyTransactions, long everyBytes, LongSupplier spareDiskBytes, BooleanSupplier replaying) {
+            long everyTransactions,
+            long everyBytes,
+            LongSupplier spareDiskBytes,
+            BooleanSupplier replaying,
+            @Nullable SnapshotTurns turns) {
+        this.turns = turns;
         this.everyTransactions = everyTransactions;
         this.everyBytes = everyBytes;
         this.spareDiskBytes = spareDiskBytes;
@@ -72,9 +81,9 @@ public final class SnapshotPolicy {
         this.savingBytesMin = Math.max(1 << 20, everyBytes / 16);
     }
 
-    /** Returns a policy that never extends its interval. */
+    /** Returns a policy that neither extends nor shortens its interval. */
     public static SnapshotPolicy exactly(long everyTransactions, long everyBytes) {
-        return new SnapshotPolicy(everyTransactions, everyBytes, () -> 0, () -> false);
+        return new SnapshotPolicy(everyTransactions, everyBytes, () -> 0, () -> false, null);
     }
 
     /** @param nanosPerRecord the mean duration of the recent transactions */
@@ -88,6 +97,11 @@ public final class SnapshotPolicy {
         applyNanos += batch.count() * nanosPerRecord;
         reportedBytes = reportedBytesNow;
         peakBytes = Math.max(peakBytes, reportedBytes);
+        if (turns != null && !hadTurn) {
+            double share = passedShare();
+            hadTurn = share >= SnapshotTurns.EARLIEST
+                    && turns.isOwnTurn(batch, transactions, Math.round(transactions / share));
+        }
     }
 
     /** A snapshot of a state with this reported size was begun or restored. */
@@ -96,6 +110,7 @@ public final class SnapshotPolicy {
         transactionsOfChanges = 0;
         logBytes = 0;
         applyNanos = 0;
+        hadTurn = false;
         reportedBytes = reportedBytesNow;
         peakBytes = reportedBytesNow;
     }
@@ -111,20 +126,29 @@ public final class SnapshotPolicy {
     }
 
     boolean hasIntervalPassed() {
-        return (transactions >= everyTransactions || logBytes >= everyBytes) && !extendsInterval(last);
+        return passedShare() >= (hadTurn ? SnapshotTurns.EARLIEST : 1);
     }
 
-    private boolean extendsInterval(Stored snapshot) {
-        // The disk must still hold the next two snapshots and the log of one more interval.
+    /** Returns how much of the interval has passed, including its extension. */
+    private double passedShare() {
+        double share = Math.max((double) transactions / everyTransactions, (double) logBytes / everyBytes);
+        Stored snapshot = last;
+        // For an extension, the disk must still hold the next two snapshots and the log of one more interval.
         if (spareDiskBytes.getAsLong() - 2 * snapshot.bytes < everyBytes) {
-            return false;
+            return share;
         }
         // A snapshot during a replay only slows it down, and the one at its end replaces the same log.
-        return replaying.getAsBoolean()
-                || (snapshot.bytes > LARGE_BYTES
-                        && logBytes < snapshot.bytes / 2
-                        && applyNanos < Math.max(REPLAY_NANOS_MIN, REPLAY_FACTOR * snapshot.nanos)
-                        && transactionsOfChanges < everyTransactions);
+        if (replaying.getAsBoolean()) {
+            return 0;
+        }
+        if (snapshot.bytes <= LARGE_BYTES) {
+            return share;
+        }
+        long halfSnapshotBytes = snapshot.bytes / 2;
+        double ofLog = (double) logBytes / halfSnapshotBytes;
+        double ofReplay = (double) applyNanos / Math.max(REPLAY_NANOS_MIN, REPLAY_FACTOR * snapshot.nanos);
+        double ofChanges = (double) transactionsOfChanges / everyTransactions;
+        return Math.min(share, Math.max(ofLog, Math.max(ofReplay, ofChanges)));
     }
 
     /** Each such snapshot is at most half the size of the one before, so a drain writes no more than the backlog's size. */

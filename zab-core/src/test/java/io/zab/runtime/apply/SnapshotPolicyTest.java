@@ -17,7 +17,7 @@ class SnapshotPolicyTest {
 
     private long spareBytes = Long.MAX_VALUE;
     private boolean replaying;
-    private SnapshotPolicy policy = new SnapshotPolicy(EVERY, 256 * MIB, () -> spareBytes, () -> replaying);
+    private SnapshotPolicy policy = new SnapshotPolicy(EVERY, 256 * MIB, () -> spareBytes, () -> replaying, null);
 
     private static Batch batch(RecordKind kind, int bytes) {
         return new BatchBuilder(Zxid.of(1, 1), Zxid.of(1, 2), 0, 0)
