@@ -36,6 +36,8 @@ final class Followers {
     /** The highest {@link FollowerProgress#earlyCommitMax} of any ended session. */
     private Zxid formerEarlyCommitMax = Zxid.NONE;
 
+    private long quorumRoundTripNanos;
+
     Followers(PeerContext context) {
         this.context = context;
         own = new FollowerProgress(
@@ -215,6 +217,25 @@ final class Followers {
                     context.protocolNanos(),
                     context.settings.timings().leaderTimeout().toNanos());
         }
+    }
+
+    /** Updates {@link #quorumRoundTripNanos} from the replies to the last heartbeats. */
+    void timeQuorum() {
+        long least = Long.MAX_VALUE;
+        for (FollowerProgress follower : byPeer.values()) {
+            long nanos = follower.roundTrips.usualNanos();
+            if (nanos < least && !isObserver(follower) && areQuorum(other -> other.roundTrips.usualNanos() <= nanos)) {
+                least = nanos;
+            }
+        }
+        if (least != Long.MAX_VALUE) {
+            quorumRoundTripNanos = least;
+        }
+    }
+
+    /** The time in which the nearest quorum answers a heartbeat. It includes no disk. */
+    long quorumRoundTripNanos() {
+        return quorumRoundTripNanos;
     }
 
     /** Why this follower is not fit to take over or to support a voter change, or null if it is. */

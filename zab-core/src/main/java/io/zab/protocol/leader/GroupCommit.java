@@ -3,14 +3,17 @@ package io.zab.protocol.leader;
 import io.zab.protocol.Mark;
 
 /**
- * Decides whether the leader's own requests wait for others, so that they share an fsync. Callers that write again after
+ * Decides whether requests wait at the leader for others, so that they share an fsync. Callers that write again after
  * each commit otherwise split into groups that queue behind each other's fsyncs.
  *
  * <p>Requests wait for the batch in flight, and then at most half a commit for the callers that it has answered. That
- * pays only for a moderate number of such callers and quick commits. Any other load pauses the waiting.
+ * pays only for a moderate number of such callers and a near quorum. Any other load pauses the waiting.
+ *
+ * <p>On a slow disk, a saved fsync is worth much more than the wait. So even two callers wait, and forwarded requests too.
  */
 final class GroupCommit {
     static final int REQUESTS_MIN = 4;
+    private static final int SLOW_DISK_REQUESTS_MIN = 2;
 
     /** More requests fill their batches without waiting. */
     static final int REQUESTS_MAX = 128;
@@ -18,13 +21,27 @@ final class GroupCommit {
     /** Larger batches take longer to write than to sync, so it is better to overlap them. */
     static final long BYTES_MAX = 128 << 10;
 
-    /** Slower commits come from a long network path, where overlapping batches are better. */
+    /** On a longer network path, overlapping batches are better. The short gaps between their commits hide that path. */
+    static final long ROUND_TRIP_NANOS_MAX = 5_000_000;
+
+    /** Bounds the wait for a commit, unless the disk is slow. */
     static final long COMMIT_NANOS_MAX = 5_000_000;
+
+    /** A disk is slow if commits take longer than this, and than {@link #SLOW_DISK_ROUND_TRIPS} round trips. */
+    private static final long SLOW_DISK_NANOS = 3_000_000;
+
+    private static final int SLOW_DISK_ROUND_TRIPS = 2;
+
+    /** Bounds the wait on a very slow or stalled disk. */
+    static final long SLOW_DISK_COMMIT_NANOS_MAX = 20_000_000;
 
     static final long PAUSE_NANOS = 200_000_000;
 
     /** The pause doubles up to this length while the callers keep staying away, as with random arrivals. */
     private static final long PAUSE_NANOS_MAX = 4 * PAUSE_NANOS;
+
+    /** On a slow disk it doubles up to this many commits, so that only about one in a hundred waits in vain. */
+    private static final int PAUSE_COMMITS_MAX = 400;
 
     /** A wait in vain adds two to the score, and a successful one takes one away. This score starts a pause. */
     private static final int SCORE_MAX = 12;
@@ -39,6 +56,7 @@ final class GroupCommit {
     private long since;
 
     private long meanCommitNanos;
+    private long roundTripNanos;
 
     /** The requests that the last commit answered, and those that were unanswered then. */
     private int expected;
@@ -47,6 +65,19 @@ final class GroupCommit {
     private long backOffNanos = PAUSE_NANOS;
     private boolean paused;
     private long pausedUntil;
+
+    /** Records the time in which a quorum answers a heartbeat. */
+    void onRoundTrip(long nanos) {
+        roundTripNanos = nanos;
+    }
+
+    boolean isDiskSlow() {
+        return meanCommitNanos > Math.max(SLOW_DISK_NANOS, SLOW_DISK_ROUND_TRIPS * roundTripNanos);
+    }
+
+    private long commitNanosMax() {
+        return isDiskSlow() ? SLOW_DISK_COMMIT_NANOS_MAX : COMMIT_NANOS_MAX;
+    }
 
     /** {@code uncommittedBytes} includes the new batch. */
     void onProposed(long now, int records, long uncommittedBytes) {
@@ -58,12 +89,12 @@ final class GroupCommit {
     }
 
     void onCommitted(long now, int records, int waiting) {
-        // One stall must not look like a slow network.
-        meanCommitNanos += (Math.min(now - since, 2 * COMMIT_NANOS_MAX) - meanCommitNanos) / SMOOTHING;
+        // One stall must not look like a slow disk.
+        meanCommitNanos += (Math.min(now - since, 2 * commitNanosMax()) - meanCommitNanos) / SMOOTHING;
         expected = inFlight + waiting;
         inFlight -= records;
         since = now;
-        if (expected > REQUESTS_MAX || meanCommitNanos > COMMIT_NANOS_MAX) {
+        if (expected > REQUESTS_MAX || meanCommitNanos > commitNanosMax()) {
             pause(now, PAUSE_NANOS);
         }
     }
@@ -80,11 +111,16 @@ final class GroupCommit {
     /** Returns how much longer the {@code waiting} requests may wait, or 0 if the leader must propose them now. */
     long delayNanos(long now, int waiting) {
         paused &= now - pausedUntil < 0;
-        if (paused || expected < REQUESTS_MIN || waiting == 0 || waiting > REQUESTS_MAX) {
+        int requestsMin = isDiskSlow() ? SLOW_DISK_REQUESTS_MIN : REQUESTS_MIN;
+        if (paused
+                || roundTripNanos > ROUND_TRIP_NANOS_MAX
+                || expected < requestsMin
+                || waiting == 0
+                || waiting > REQUESTS_MAX) {
             return 0;
         }
         if (inFlight > 0) {
-            return Math.max(0, since + COMMIT_NANOS_MAX - now);
+            return Math.max(0, since + commitNanosMax() - now);
         }
         long left = since + meanCommitNanos / 2 - now;
         if (waiting < expected && left > 0) {
@@ -94,7 +130,8 @@ final class GroupCommit {
         if (score >= SCORE_MAX) {
             score = SCORE_MAX / 2;
             pause(now, backOffNanos);
-            backOffNanos = Math.min(2 * backOffNanos, PAUSE_NANOS_MAX);
+            backOffNanos =
+                    Math.min(2 * backOffNanos, isDiskSlow() ? PAUSE_COMMITS_MAX * meanCommitNanos : PAUSE_NANOS_MAX);
         } else if (score == 0) {
             backOffNanos = PAUSE_NANOS;
         }

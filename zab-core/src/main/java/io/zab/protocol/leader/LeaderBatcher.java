@@ -31,6 +31,12 @@ final class LeaderBatcher {
     private long uncommittedBytes;
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
 
+    /**
+     * The forwarded requests that waited in the last round. Newer ones do not count as further callers: after an early
+     * commit (rule E1), a caller's next request can arrive together with the acknowledgement of its last.
+     */
+    private int delayedForwarded;
+
     LeaderBatcher(PeerContext context, Followers followers) {
         this.context = context;
         this.followers = followers;
@@ -42,19 +48,36 @@ final class LeaderBatcher {
         return context.history.last().counter() > limits.epochRecordsMax();
     }
 
-    /** Whether the leader's own requests wait for more in this round. A forwarded request never waits, and takes them along. */
+    /** Whether the queued requests wait for more in this round. On a quick disk, a forwarded one ends the wait for all. */
     boolean waitsForGroup() {
-        for (FollowerProgress follower : followers.all()) {
-            if (!follower.forwarded.isEmpty()) {
-                return false;
-            }
+        delayedForwarded = 0;
+        group.onRoundTrip(followers.quorumRoundTripNanos());
+        int forwarded = countForwarded();
+        if (forwarded > 0 && !group.isDiskSlow()) {
+            return false;
         }
-        long delayNanos = group.delayNanos(context.realNanos(), context.submissions.waitingCount());
+        int waiting = context.submissions.waitingCount() + forwarded;
+        long delayNanos = group.delayNanos(context.realNanos(), waiting);
         if (delayNanos > 0) {
-            context.delayRequests(delayNanos, group.vacancies(context.submissions.waitingCount()));
+            delayedForwarded = forwarded;
+            context.delayRequests(delayNanos, group.vacancies(waiting));
             context.effects.mark(group.waitMark());
         }
         return delayNanos > 0;
+    }
+
+    /** Counts the queued forwarded requests, but stops once they are too many for a group. */
+    private int countForwarded() {
+        int count = 0;
+        for (FollowerProgress follower : followers.all()) {
+            for (RequestBlock block : follower.forwarded) {
+                count += block.count();
+                if (count > GroupCommit.REQUESTS_MAX) {
+                    return count;
+                }
+            }
+        }
+        return count;
     }
 
     /** The next batch, or null if no request is waiting or batching is paused. */
@@ -165,7 +188,7 @@ final class LeaderBatcher {
             uncommittedBytes -= limits.weigh(uncommitted.removeFirst());
         }
         if (context.driver.groupsCommits() && records > 0) {
-            group.onCommitted(context.realNanos(), records, context.submissions.waitingCount());
+            group.onCommitted(context.realNanos(), records, context.submissions.waitingCount() + delayedForwarded);
         }
     }
 }

@@ -133,6 +133,9 @@ final class LeaderReplication {
         heartbeatRequested = false;
         heartbeatAt = due ? context.protocolNanos() : heartbeatAt;
         heartbeats += extra || due ? 1 : 0;
+        if (due) {
+            followers.timeQuorum();
+        }
         FollowerProgress admitted;
         while ((admitted = windows.next()) != null) {
             synchronise(admitted, epoch);

@@ -46,9 +46,14 @@ final class RoundTrips {
         return true;
     }
 
+    /** Returns the shorter of the last two round trips, or 0 before the second. */
+    long usualNanos() {
+        return Math.min(latestNanos, previousNanos);
+    }
+
     boolean isMuchSlowerThan(RoundTrips other) {
         // One delayed reply of a near voter must not make a distant one look near.
-        long theirs = Math.min(other.latestNanos, other.previousNanos);
+        long theirs = other.usualNanos();
         return latestNanos - theirs > Math.max(JITTER_NANOS, theirs / 3);
     }
 

@@ -56,7 +56,7 @@ class GroupCommitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 100", "3, 1, 100", "256, 1, 100", "16, 6, 100", "16, 1, 1000000"})
+    @CsvSource({"1, 1, 100", "3, 1, 100", "256, 1, 100", "1, 7, 100", "16, 24, 100", "16, 1, 1000000"})
     void nothingWaitsBesideFewOrManyCallersSlowCommitsOrLargeBatches(int callers, long commitMillis, long bytes) {
         commitRepeatedly(callers, commitMillis * MS, bytes);
 
@@ -108,18 +108,106 @@ class GroupCommitTest {
     }
 
     @Test
-    void forwardedRequestDoesNotWaitAndTakesTheLeadersAlong() {
+    void onAQuickDiskAForwardedRequestDoesNotWaitAndTakesTheLeadersAlong() {
         OnePeer leader = leaderWithAWaitingRequest();
-        RequestBlock.Builder block = new RequestBlock.Builder(64);
-        block.add(RecordKind.TRANSACTION, 0, 1, 9, 1, OnePeer.bytes("forwarded"));
 
-        leader.receive(1, new Message.Forward(1, 2, block.build())).round(0);
-
-        assertThat(leader.peer.status().last()).isEqualTo(Zxid.of(2, 8));
+        assertThat(forward(leader).round(0).peer.status().last()).isEqualTo(Zxid.of(2, 8));
     }
 
-    /** The leader has committed four requests, one is in flight as 2:6, and another waits for that one. */
-    private static OnePeer leaderWithAWaitingRequest() {
+    @Test
+    void onASlowDiskTwoCallersOfAFollowerShareABatch() {
+        OnePeer leader = leader();
+        for (int i = 0; i < 10; i++) {
+            acknowledge(forward(forward(leader)).round(0).round(7)).round(0);
+        }
+        Zxid last = leader.peer.status().last();
+
+        assertThat(forward(leader).round(0).peer.status().last()).isEqualTo(last);
+        assertThat(leader.peer.groupDelayNanos()).isBetween(MS, 7 * MS / 2);
+        assertThat(forward(leader).round(0).peer.status().last()).isEqualTo(last.plus(2));
+    }
+
+    @Test
+    void loneCallerDoesNotWaitIfItsNextRequestArrivesWithTheAcknowledgement() {
+        OnePeer leader = leader();
+        for (int i = 0; i < 10; i++) {
+            forward(acknowledge(leader)).round(0).round(7);
+        }
+
+        assertThat(leader.peer.status().last()).isEqualTo(Zxid.of(2, 11));
+        assertThat(leader.marks).doesNotContain(Mark.GROUP_AWAITS_CALLERS, Mark.GROUP_AWAITS_COMMIT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1, true", "1, 1, 30, true", "1, 30, 30, true", "15, 15, 30, false"})
+    void requestsWaitUnlessTheNearestQuorumWasDistantTwice(int nearBefore, int near, int far, boolean waits) {
+        OnePeer leader = leader();
+        for (int millis : new int[] {1, nearBefore, near}) {
+            leader.round(100);
+            var heartbeats = leader.sentTo(1, Message.Heartbeat.class);
+            long sequence = heartbeats.get(heartbeats.size() - 1).sequence();
+            leader.round(millis).receive(1, new Message.HeartbeatAck(1, 2, sequence, 0));
+            leader.round(far - millis).receive(2, new Message.HeartbeatAck(2, 2, sequence, 0));
+        }
+        writeBehindABatch(leader.round(100));
+
+        assertThat(leader.peer.status().last()).isEqualTo(Zxid.of(2, waits ? 6 : 7));
+    }
+
+    @Test
+    void slowCommitsAreNoSlowDiskIfTheNetworkTakesHalfOfTheirTime() {
+        group.onRoundTrip(4 * MS);
+        commitRepeatedly(16, 7 * MS, 100);
+
+        assertThat(group.delayNanos(now, 1)).isZero();
+    }
+
+    @Test
+    void waitForAStalledSlowDiskIsBounded() {
+        commitRepeatedly(2, 7 * MS, 100);
+        group.onProposed(now, 1, 100);
+
+        assertThat(group.delayNanos(now, 1)).isEqualTo(20 * MS);
+        assertThat(group.delayNanos(now + 20 * MS, 1)).isZero();
+    }
+
+    /** See {@link CommitModel#meanLatency} for the loads. */
+    @ParameterizedTest
+    @CsvSource({
+        "random-callers 2 0 0, 0.8",
+        "random-callers 16 0 0, 0.8",
+        "random-callers 16 0 1, 0.9",
+        "random-callers 1 0 0, 1",
+        "random-callers 1 0 0 + random-callers 1 50 0, 1.05",
+        "random-callers 2 4 0, 1.05",
+        "regular-callers 16 8 0, 1.05",
+        "random-callers 16 0 20, 1.05",
+        "random-callers 4 0 0 + random-callers 1 0 20, 1.05",
+        "random-arrivals 3 10 1, 1.05",
+        "regular-arrivals 1 5 0, 1.05"
+    })
+    void waitingOnASlowDiskHelpsReturningCallersAndCostsOthersLittle(String load, double ratioMax) {
+        for (double sync : new double[] {4, 6, 12}) {
+            double withoutWaiting = new CommitModel(sync, 1, false).meanLatency(load);
+
+            assertThat(new CommitModel(sync, 1, true).meanLatency(load) / withoutWaiting)
+                    .as("with a sync of %s ms", sync)
+                    .isLessThanOrEqualTo(ratioMax);
+        }
+    }
+
+    private static OnePeer forward(OnePeer leader) {
+        RequestBlock.Builder block = new RequestBlock.Builder(64);
+        block.add(RecordKind.TRANSACTION, 0, 1, 9, 1, OnePeer.bytes("forwarded"));
+        return leader.receive(1, new Message.Forward(1, 2, block.build()));
+    }
+
+    private static OnePeer acknowledge(OnePeer leader) {
+        return leader.durable()
+                .receive(1, new Message.Ack(1, 2, leader.peer.status().last()));
+    }
+
+    private static OnePeer leader() {
         OnePeer leader = new OnePeer(
                 3,
                 3,
@@ -127,20 +215,25 @@ class GroupCommitTest {
                 1,
                 new DriverSettings(true, () -> Zxid.NONE, () -> 0, null, false));
         leader.established(range("1:5"), 1, 2).answer(LeadingTest.log());
-        leader.appliedUpTo("2:0", null).round(1);
-        leader.durable().receive(1, new Message.Ack(1, 2, Zxid.of(2, 1))).round(1);
-        leader.appliedUpTo("2:1", new PeerEntry(PeerId.of(3), Zxid.of(2, 1), OnePeer.boot(3), 0));
+        acknowledge(leader.appliedUpTo("2:0", null).round(1)).round(1);
+        return leader.appliedUpTo("2:1", new PeerEntry(PeerId.of(3), Zxid.of(2, 1), OnePeer.boot(3), 0));
+    }
+
+    /** Commits four requests, proposes one as 2:6, and submits another while that one is in flight. */
+    private static void writeBehindABatch(OnePeer leader) {
         for (int i = 0; i < 4; i++) {
             leader.propose("committed");
         }
-        leader.round(1)
-                .durable()
-                .receive(1, new Message.Ack(1, 2, Zxid.of(2, 5)))
-                .round(1);
-        leader.propose("in flight");
-        leader.round(1).propose("waits");
+        acknowledge(leader.round(1)).round(1).propose("in flight");
+        leader.round(1).propose("behind");
+        leader.round(1);
+    }
 
-        assertThat(leader.round(1).peer.status().last()).isEqualTo(Zxid.of(2, 6));
+    private static OnePeer leaderWithAWaitingRequest() {
+        OnePeer leader = leader();
+        writeBehindABatch(leader);
+
+        assertThat(leader.peer.status().last()).isEqualTo(Zxid.of(2, 6));
         return leader;
     }
 }
