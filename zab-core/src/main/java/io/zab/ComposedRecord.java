@@ -118,7 +118,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
         }
     }
 
-    /** Reports what a record's constructor threw. */
+    /** Reports what a record's constructor threw. A stopped node chooses its advice by the first words. */
     private record Refusal(Class<?> type) implements Function<Throwable, Object> {
         @Override
         public Object apply(Throwable thrown) {

@@ -53,8 +53,7 @@ final class LayoutChanges {
         if (!before.kind().equals(now.kind())) {
             boolean sameName = before.typeName().equals(now.typeName());
             misread(where + " changed from " + (sameName ? before.kind() + " " : "") + before.typeName() + " to "
-                    + (sameName ? now.kind() + " " : "") + now.typeName()
-                    + ". Restore the type, and add a new component or record instead");
+                    + (sameName ? now.kind() + " " : "") + now.typeName() + ". " + adviseOnType(before, now));
             return;
         }
         switch (now.kind()) {
@@ -73,6 +72,17 @@ final class LayoutChanges {
                 }
             }
         }
+    }
+
+    private String adviseOnType(LayoutNode before, LayoutNode now) {
+        if (!before.kind().equals(LayoutNode.RECORD) || !now.kind().equals(LayoutNode.SEALED)) {
+            return "Restore the type, and add a new component or record instead";
+        }
+        String sealed = now.name().equals(before.name()) ? "Other" + now.name() : now.name();
+        return "The stored values have no tag, which a sealed interface needs. Restore the record " + before.name()
+                + " in this place, and append the component @Since(" + next + ") Optional<" + sealed
+                + "> other to it. Let only the new records implement the sealed interface " + sealed
+                + ", and pass them in that component";
     }
 
     private void compareRecords(LayoutNode before, LayoutNode now) {

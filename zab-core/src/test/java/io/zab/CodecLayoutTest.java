@@ -128,6 +128,17 @@ class CodecLayoutTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"Request, Request", "Item, OtherItem"})
+    void recordThatBecameASealedInterfaceIsAdvisedToCarryTheNewRecords(String name, String advised) {
+        CodecLayout sealed = CodecLayout.parse("value: sealed " + name + "\n  tag 1: record Stop");
+
+        assertThat(sealed.misreadingsOf(layoutOf(Item.class)))
+                .singleElement()
+                .asString()
+                .contains("Restore the record Item", "@Since(3) Optional<" + advised + "> other");
+    }
+
+    @ParameterizedTest
     @CsvSource({"A B C, B A C, 2", "A A B, A B A, 2", "A A B, A A A, 0", "A B C, A A A, 0"})
     void nameTakesATagOnlyIfItLeftAnother(String before, String now, int misreadings) {
         assertThat(withVariants(now).misreadingsOf(withVariants(before)))

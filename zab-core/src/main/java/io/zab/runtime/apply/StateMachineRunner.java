@@ -239,10 +239,11 @@ public final class StateMachineRunner {
             throw e;
         } catch (Throwable t) {
             restore.stopOnReadError();
+            String advice = StateMachineFailure.adviseOnDecoding(t, "Fix the state machine and restart");
             throw new StateMachineFailure(
                     "the state machine could not restore the snapshot at " + zxid + ": " + t
                             + ". This node stops; its data is intact. "
-                            + database().advise(t, "Fix the state machine and restart"),
+                            + database().advise(t, advice),
                     t);
         } finally {
             users.leave();

@@ -168,10 +168,14 @@ public final class MountTable {
         try {
             return mount.decode(transaction);
         } catch (IOException | RuntimeException e) {
+            String advice = StateMachineFailure.adviseOnDecoding(
+                    e,
+                    "Start it with a release whose codec and constructors accept every command ever proposed,"
+                            + " which loses nothing");
             throw new StateMachineFailure(
                     "the codec of " + mount.descriptor().label() + " cannot decode transaction " + transaction.zxid()
-                            + ": " + e + ". This node stops; its data is intact. Start it with a codec that reads"
-                            + " every command ever proposed. " + StateMachineFailure.lastResort(transaction.zxid()),
+                            + ": " + e + ". This node stops; its data is intact. " + advice + ". "
+                            + StateMachineFailure.lastResort(transaction.zxid()),
                     e);
         }
     }

@@ -14,6 +14,15 @@ public final class StateMachineFailure extends RuntimeException {
         super(what, cause);
     }
 
+    /** Returns the remedy if a record codec reports that a constructor threw, or else {@code otherwise}. */
+    public static String adviseOnDecoding(Throwable failure, String otherwise) {
+        return String.valueOf(failure.getMessage()).contains("the constructor of ")
+                ? "Move the check from that constructor to the code that proposes, and start every node with that"
+                        + " release, which loses nothing. Do not move it to apply, because the stored value may have"
+                        + " been acknowledged. If this release has changed the record's components, undo that instead"
+                : otherwise;
+    }
+
     /** Returns the advice for a transaction that no node can apply. Its epoch always has an earlier record. */
     public static String lastResort(Zxid zxid) {
         return "\"zab record " + zxid
