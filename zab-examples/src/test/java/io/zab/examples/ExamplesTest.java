@@ -136,9 +136,10 @@ class ExamplesTest {
     }
 
     @Test
-    void twoOfThreeNodesKeepWritingAndReading() throws Exception {
+    void twoOfThreeNodesReplaceTheirLeaderAndKeepServing() throws Exception {
         assertThat(output(ThreeNodes.class))
-                .containsSubsequence("total 1", "total 2", "total 3", "closing node 3", "total 4", "node 2 reads 4");
+                .containsSubsequence("total 1", "total 2", "total 3", "leads now", "total 4", " reads 4")
+                .containsPattern("(?s)node (\\d) leads; closing it.*node (?!\\1)\\d leads now");
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Replicates a sum on three nodes in one JVM, and continues without one of them. It needs only zab-core.
+ * Replicates a sum on three nodes in one JVM, and continues without their leader. It needs only zab-core.
  *
  * <pre>java -cp zab-examples/target/zab-examples.jar io.zab.examples.typed.ThreeNodes</pre>
  */
@@ -46,16 +46,33 @@ public final class ThreeNodes {
                 System.out.println("total " + sum.propose(1L).get());
             }
 
-            System.out.println("closing node 3");
-            nodes.get(2).close(); // the other two are still a majority
+            int leader = awaitLeader(nodes);
+            System.out.println("node " + leader + " leads; closing it");
+            nodes.remove(leader - 1).close(); // the other two are still a majority
+            sums.remove(leader - 1);
+            System.out.println("node " + awaitLeader(nodes) + " leads now");
             System.out.println("total " + sums.get(0).propose(1L).get());
             long seen = sums.get(1).read(state -> state.total).get();
-            System.out.println("node 2 reads " + seen);
+            System.out.println("node " + nodes.get(1).status().id() + " reads " + seen);
         } finally {
             nodes.forEach(ZabNode::close);
         }
     }
 
+    private static int awaitLeader(List<ZabNode> nodes) throws InterruptedException {
+        for (int attempt = 0; attempt < 600; attempt++) {
+            for (ZabNode node : nodes) {
+                var status = node.status();
+                if (status.ready() && status.id().equals(status.leader())) {
+                    return status.id().value();
+                }
+            }
+            Thread.sleep(100); // a service uses NodeListener.onLeading
+        }
+        throw new IllegalStateException("No node has become the leader within a minute");
+    }
+
+    /** Its only command is a number. Start a service from docs/tutorial.md, whose commands can grow. */
     static final class Sum implements TypedStateMachine<Long, Long> {
         private long total;
 
