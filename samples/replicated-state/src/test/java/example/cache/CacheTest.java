@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.zab.Codec;
 import io.zab.Mount;
+import io.zab.PeerId;
+import io.zab.Transaction;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.testkit.Layouts;
 import io.zab.testkit.Simulation;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,5 +90,21 @@ class CacheTest {
         }
 
         assertEquals(Optional.of("value"), cache.read(state -> state.get("new")).get());
+    }
+
+    static Transaction at(Instant time) {
+        return new Transaction(Zxid.of(1, 1), new PeerId(1), time, ByteBuffer.allocate(0));
+    }
+
+    @Test
+    void entryExpiresByTheLeadersTime() {
+        Cache cache = new Cache();
+        cache.apply(new Command.Put("colour", "blue", 60), at(Instant.EPOCH));
+
+        cache.apply(new Command.RemoveExpired(), at(Instant.EPOCH.plusSeconds(60)));
+        assertEquals(Optional.of("blue"), cache.get("colour"));
+
+        cache.apply(new Command.RemoveExpired(), at(Instant.EPOCH.plusSeconds(61)));
+        assertEquals(Optional.empty(), cache.get("colour"));
     }
 }

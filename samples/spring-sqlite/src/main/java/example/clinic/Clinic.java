@@ -1,5 +1,6 @@
 package example.clinic;
 
+import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.sqlite.Scripts;
 import io.zab.sqlite.SqliteStateMachine;
@@ -8,18 +9,22 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** All writes. Each command is one transaction on every node. */
-final class Clinic extends SqliteStateMachine<Clinic.AddPet, Long> {
-    record AddPet(String name, String born) {}
+final class Clinic extends SqliteStateMachine<Clinic.Command, Long> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record AddPet(String name, String born) implements Command {}
 
     Clinic() {
         super(Scripts.of("CREATE TABLE pet (id INTEGER PRIMARY KEY, name TEXT UNIQUE, born DATE)"));
     }
 
     @Override
-    protected Long apply(AddPet command, Connection db, Transaction transaction) {
+    protected Long apply(Command command, Connection db, Transaction transaction) {
+        AddPet pet = (AddPet) command;
         return JdbcClient.create(new SingleConnectionDataSource(db, true))
                 .sql("INSERT INTO pet (name, born) VALUES (?, ?) RETURNING id")
-                .params(command.name(), command.born())
+                .params(pet.name(), pet.born())
                 .query(Long.class)
                 .single();
     }

@@ -15,12 +15,12 @@ public class ClinicApplication {
     }
 
     @Bean
-    Mount<Clinic.AddPet, Long, Clinic> clinic() {
-        return Mount.of(1, "clinic", 1, Codec.records(Clinic.AddPet.class), new Clinic());
+    Mount<Clinic.Command, Long, Clinic> clinic() {
+        return Mount.of(1, "clinic", 1, Codec.records(Clinic.Command.class), new Clinic());
     }
 
     @Bean
-    DataSource dataSource(Mount<Clinic.AddPet, Long, Clinic> clinic) {
+    DataSource dataSource(Mount<Clinic.Command, Long, Clinic> clinic) {
         return Sqlite.dataSource(clinic);
     }
 }

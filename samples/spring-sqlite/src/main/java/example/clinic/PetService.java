@@ -8,10 +8,10 @@ import org.springframework.transaction.annotation.Transactional;
 
 @Service
 class PetService {
-    private final Mount<Clinic.AddPet, Long, Clinic> clinic;
+    private final Mount<Clinic.Command, Long, Clinic> clinic;
     private final Pets pets;
 
-    PetService(Mount<Clinic.AddPet, Long, Clinic> clinic, Pets pets) {
+    PetService(Mount<Clinic.Command, Long, Clinic> clinic, Pets pets) {
         this.clinic = clinic;
         this.pets = pets;
     }

@@ -41,7 +41,7 @@ class ClinicTest {
     }
 
     @Test
-    void transactionNeitherSeesNorUndoesItsProposal(@Autowired Mount<Clinic.AddPet, Long, Clinic> clinic) {
+    void transactionNeitherSeesNorUndoesItsProposal(@Autowired Mount<Clinic.Command, Long, Clinic> clinic) {
         long id = transactions.execute(status -> {
             long before = pets.count();
             long added = clinic.propose(new Clinic.AddPet("Max", "2021-01-01")).join();

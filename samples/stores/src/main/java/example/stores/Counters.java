@@ -8,6 +8,7 @@ import io.zab.Mount;
 import io.zab.QueryView;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
+import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedOnDiskStateMachine;
 import java.io.DataInputStream;
@@ -26,8 +27,11 @@ import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
 /** Named counters in RocksDB. A key is a name in UTF-8, and a value is a long. */
-final class Counters implements TypedOnDiskStateMachine<Counters.Add, Long> {
-    record Add(String name, long amount) {}
+final class Counters implements TypedOnDiskStateMachine<Counters.Command, Long> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record Add(String name, long amount) implements Command {}
 
     private interface Call {
         void run() throws RocksDBException;
@@ -49,8 +53,8 @@ final class Counters implements TypedOnDiskStateMachine<Counters.Add, Long> {
     private WriteBatchWithIndex batch;
     private long checksum;
 
-    static Mount<Add, Long, Counters> newMount() {
-        return Mount.of(1, "counters", 1, Codec.records(Add.class), new Counters());
+    static Mount<Command, Long, Counters> newMount() {
+        return Mount.of(1, "counters", 1, Codec.records(Command.class), new Counters());
     }
 
     @Override
@@ -88,7 +92,8 @@ final class Counters implements TypedOnDiskStateMachine<Counters.Add, Long> {
     }
 
     @Override
-    public Long apply(Add add, Transaction transaction) {
+    public Long apply(Command command, Transaction transaction) {
+        Add add = (Add) command;
         try {
             byte[] key = add.name().getBytes(UTF_8);
             long value = toLong(batch.getFromBatchAndDB(db, READ, key)) + add.amount();

@@ -6,6 +6,7 @@ import io.zab.Mount;
 import io.zab.QueryView;
 import io.zab.Snapshot;
 import io.zab.StateDigest;
+import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedOnDiskStateMachine;
 import java.io.DataInputStream;
@@ -53,8 +54,11 @@ import org.apache.lucene.util.IOUtils;
  * A Lucene index whose text is not stored, so only its files can be copied. Lucene's commit always fsyncs, so only {@code sync}
  * calls it. The monitor keeps it from storing half of a {@code commit}.
  */
-final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Boolean> {
-    record Put(String id, String text) {}
+final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Command, Boolean> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record Put(String id, String text) implements Command {}
 
     private final List<Put> pending = new ArrayList<>();
     private Path folder;
@@ -63,8 +67,8 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
     private SearcherManager searchers;
     private long checksum;
 
-    static Mount<Put, Boolean, SearchIndex> newMount() {
-        return Mount.of(1, "search", 1, Codec.records(Put.class), new SearchIndex());
+    static Mount<Command, Boolean, SearchIndex> newMount() {
+        return Mount.of(1, "search", 1, Codec.records(Command.class), new SearchIndex());
     }
 
     static List<Field> document(Put put) {
@@ -103,7 +107,8 @@ final class SearchIndex implements TypedOnDiskStateMachine<SearchIndex.Put, Bool
     }
 
     @Override
-    public Boolean apply(Put put, Transaction transaction) {
+    public Boolean apply(Command command, Transaction transaction) {
+        Put put = (Put) command;
         if (new BytesRef(put.id()).length > IndexWriter.MAX_TERM_LENGTH) {
             return false; // Lucene would throw in commit, which would stop every node
         }

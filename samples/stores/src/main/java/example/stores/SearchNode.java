@@ -47,7 +47,7 @@ public final class SearchNode {
         }
     }
 
-    private static String answer(String[] words, Mount<SearchIndex.Put, Boolean, SearchIndex> index, ZabNode node)
+    private static String answer(String[] words, Mount<SearchIndex.Command, Boolean, SearchIndex> index, ZabNode node)
             throws ExecutionException, InterruptedException {
         if (words[0].equals("put") && words.length == 3) {
             boolean stored =

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import example.stores.Counters.Add;
+import example.stores.Counters.Command;
 import io.zab.Backups;
 import io.zab.Codec;
 import io.zab.DatabaseFiles;
@@ -25,7 +26,7 @@ import org.rocksdb.RocksDB;
 
 @Timeout(300)
 class CountersTest {
-    static Mount<Add, Long, Counters> addCounters(ZabNodeBuilder builder) {
+    static Mount<Command, Long, Counters> addCounters(ZabNodeBuilder builder) {
         var counters = Counters.newMount();
         builder.dynamicMembership().mount(counters);
         return counters;
@@ -33,7 +34,7 @@ class CountersTest {
 
     @Test
     @ZabCluster(factory = "addCounters")
-    void countersSurviveACrashAndARestore(TestCluster<Mount<Add, Long, Counters>> cluster) throws Exception {
+    void countersSurviveACrashAndARestore(TestCluster<Mount<Command, Long, Counters>> cluster) throws Exception {
         cluster.get(1).propose(new Add("apples", 3)).get();
         cluster.get(2).propose(new Add("apples", 4)).get();
 
@@ -44,7 +45,7 @@ class CountersTest {
 
     @Test
     void replicasAgreeUnderFaults() {
-        Simulation.typed(Codec.records(Add.class), Counters::new)
+        Simulation.typed(Codec.records(Command.class), Counters::new)
                 .commands(random -> new Add("c" + random.nextInt(5), random.nextInt(50)))
                 .options(run -> run.peers(3).steps(1500))
                 .build()
@@ -53,7 +54,7 @@ class CountersTest {
 
     @Test
     @ZabCluster(factory = "addCounters")
-    void existingDatabaseReachesEveryNode(TestCluster<Mount<Add, Long, Counters>> cluster, @TempDir Path root)
+    void existingDatabaseReachesEveryNode(TestCluster<Mount<Command, Long, Counters>> cluster, @TempDir Path root)
             throws Exception {
         try (RocksDB old = RocksDB.open(root.resolve("old").toString())) {
             old.put(
@@ -85,7 +86,7 @@ class CountersTest {
         Backups.salvage(dataDir, null, mounts, backup);
 
         Counters loaded = new Counters();
-        Backups.load(backup, Mount.of(1, "counters", 1, Codec.records(Add.class), loaded));
+        Backups.load(backup, Mount.of(1, "counters", 1, Codec.records(Command.class), loaded));
         assertEquals(3, loaded.apply(new Add("apples", 0), null));
         loaded.close();
     }

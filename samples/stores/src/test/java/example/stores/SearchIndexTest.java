@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import example.stores.SearchIndex.Command;
 import example.stores.SearchIndex.Put;
 import io.zab.Backups;
 import io.zab.DatabaseFiles;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class SearchIndexTest {
-    static Mount<Put, Boolean, SearchIndex> addIndex(ZabNodeBuilder builder) {
+    static Mount<Command, Boolean, SearchIndex> addIndex(ZabNodeBuilder builder) {
         var index = SearchIndex.newMount();
         builder.dynamicMembership().mount(index);
         return index;
@@ -36,7 +37,7 @@ class SearchIndexTest {
 
     @Test
     @ZabCluster(factory = "addIndex")
-    void indexSurvivesACrashAndARestore(TestCluster<Mount<Put, Boolean, SearchIndex>> cluster) throws Exception {
+    void indexSurvivesACrashAndARestore(TestCluster<Mount<Command, Boolean, SearchIndex>> cluster) throws Exception {
         cluster.get(1).propose(new Put("a", "red apples")).get();
         cluster.get(2).propose(new Put("a", "green apples")).get();
         assertFalse(cluster.get(3).propose(new Put("b".repeat(40_000), "pears")).get());
@@ -48,8 +49,8 @@ class SearchIndexTest {
 
     @Test
     @ZabCluster(factory = "addIndex")
-    void existingIndexIsSearchedOnEveryNode(TestCluster<Mount<Put, Boolean, SearchIndex>> cluster, @TempDir Path root)
-            throws Exception {
+    void existingIndexIsSearchedOnEveryNode(
+            TestCluster<Mount<Command, Boolean, SearchIndex>> cluster, @TempDir Path root) throws Exception {
         OldIndex.main(root.resolve("old").toString());
         Backups.create(SearchIndex.newMount(), DatabaseFiles.ofClosed(root.resolve("old")), root.resolve("backup"));
         cluster.restore(root.resolve("backup"));

@@ -196,10 +196,10 @@ class LifecycleTest {
 
     @DependsOn("zabNode")
     static class Depositor {
-        private final Mount<Total.Add, Long, Total> total;
+        private final Mount<Total.Command, Long, Total> total;
         long atEnd;
 
-        Depositor(Mount<Total.Add, Long, Total> total) throws Exception {
+        Depositor(Mount<Total.Command, Long, Total> total) throws Exception {
             this.total = total;
             total.propose(new Total.Add(5)).get();
         }

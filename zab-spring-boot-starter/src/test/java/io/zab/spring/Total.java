@@ -1,23 +1,28 @@
 package io.zab.spring;
 
 import io.zab.Snapshot;
+import io.zab.Tag;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import java.io.DataInputStream;
 import java.io.IOException;
 
 /** Adds up amounts. A negative amount is a fatal error. */
-final class Total implements TypedStateMachine<Total.Add, Long> {
-    record Add(long amount) {}
+final class Total implements TypedStateMachine<Total.Command, Long> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record Add(long amount) implements Command {}
 
     private long sum;
 
     @Override
-    public Long apply(Add command, Transaction transaction) {
-        if (command.amount() < 0) {
+    public Long apply(Command command, Transaction transaction) {
+        Add add = (Add) command;
+        if (add.amount() < 0) {
             throw new IllegalStateException("negative amount");
         }
-        sum += command.amount();
+        sum += add.amount();
         return sum;
     }
 

@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class TotalConfiguration {
     @Bean
-    Mount<Total.Add, Long, Total> total() {
-        return Mount.of(1, "total", 1, Codec.records(Total.Add.class), new Total());
+    Mount<Total.Command, Long, Total> total() {
+        return Mount.of(1, "total", 1, Codec.records(Total.Command.class), new Total());
     }
 }

@@ -4,8 +4,11 @@ import io.zab.*;
 import java.io.*;
 import org.pcollections.TreePMap;
 
-class ManySeats implements TypedStateMachine<ManySeats.Book, Integer> {
-    record Book(String seat, String guest) {}
+class ManySeats implements TypedStateMachine<ManySeats.Command, Integer> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record Book(String seat, String guest) implements Command {}
 
     record Seat(String name, String guest) {}
 
@@ -13,12 +16,13 @@ class ManySeats implements TypedStateMachine<ManySeats.Book, Integer> {
 
     private TreePMap<String, Seat> seats = TreePMap.empty();
 
-    static Mount<Book, Integer, ManySeats> newMount() {
-        return Mount.of(1, "seats", 1, Codec.records(Book.class), new ManySeats());
+    static Mount<Command, Integer, ManySeats> newMount() {
+        return Mount.of(1, "seats", 1, Codec.records(Command.class), new ManySeats());
     }
 
     @Override
-    public Integer apply(Book book, Transaction transaction) {
+    public Integer apply(Command command, Transaction transaction) {
+        Book book = (Book) command;
         Seat taken = seats.get(book.seat());
         if (taken != null && !taken.guest().equals(book.guest())) {
             throw new CommandRejectedException(book.seat() + " belongs to " + taken.guest());

@@ -5,8 +5,11 @@ import java.io.*;
 import org.pcollections.TreePMap;
 
 /** The release after {@link ManySeats}, which adds a field. */
-class MealSeats implements TypedStateMachine<MealSeats.Book, Integer> {
-    record Book(String seat, String guest, @Since(2) String meal) {}
+class MealSeats implements TypedStateMachine<MealSeats.Command, Integer> {
+    sealed interface Command {} // lets a later release add commands
+
+    @Tag(1)
+    record Book(String seat, String guest, @Since(2) String meal) implements Command {}
 
     record Seat(String name, String guest, @Since(2) String meal) {}
 
@@ -14,12 +17,13 @@ class MealSeats implements TypedStateMachine<MealSeats.Book, Integer> {
 
     private TreePMap<String, Seat> seats = TreePMap.empty();
 
-    static Mount<Book, Integer, MealSeats> newMount() {
-        return Mount.of(1, "seats", 2, Codec.records(Book.class), new MealSeats());
+    static Mount<Command, Integer, MealSeats> newMount() {
+        return Mount.of(1, "seats", 2, Codec.records(Command.class), new MealSeats());
     }
 
     @Override
-    public Integer apply(Book book, Transaction transaction) {
+    public Integer apply(Command command, Transaction transaction) {
+        Book book = (Book) command;
         Seat taken = seats.get(book.seat());
         if (taken != null && !taken.guest().equals(book.guest())) {
             throw new CommandRejectedException(book.seat() + " belongs to " + taken.guest());

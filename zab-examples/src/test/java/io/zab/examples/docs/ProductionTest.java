@@ -40,8 +40,13 @@ class ProductionTest extends ProductionPage {
     @Test
     void fixedVotersOfTheLastReleaseGainDynamicMembershipNodeByNode() throws Exception {
         String release = BaselineRelease.exampleJar("0.9.0").toString();
+        var untagged = SeatsProcesses.untaggedSeats();
+        classPath = processes.compile("untagged", CLASS_PATH, untagged, TUTORIAL, PAGE);
         bookWithTheTutorial(processes.compile(
-                "old", release, source -> source.replace("builder.preferDynamicMembership();", ""), TUTORIAL));
+                "old",
+                release,
+                source -> untagged.apply(source).replace("builder.preferDynamicMembership();", ""),
+                TUTORIAL));
         for (int id = 1; id <= 3; id++) {
             processes.kill(id);
             processes.start(classPath, id, peers);

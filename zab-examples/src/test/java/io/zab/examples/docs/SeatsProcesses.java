@@ -51,6 +51,14 @@ final class SeatsProcesses {
         return classes + File.pathSeparator + libraries;
     }
 
+    /** Returns an edit that puts {@link UntaggedSeats} in place of the tutorial's state machine. */
+    static UnaryOperator<String> untaggedSeats() throws IOException {
+        String untagged = Files.readString(Path.of("src/test/java/io/zab/examples/docs/UntaggedSeats.java"))
+                .replaceFirst("package .*;", "")
+                .replace("UntaggedSeats", "Seats");
+        return source -> source.contains("class Seats ") ? untagged : source.replace("Seats.Command", "Seats.Book");
+    }
+
     /** Starts the tutorial's node. */
     void start(String classPath, int id, String peers) throws IOException {
         var builder = new ProcessBuilder(

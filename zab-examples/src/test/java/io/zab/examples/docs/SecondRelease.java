@@ -30,8 +30,8 @@ final class SecondRelease {
 
     private void editStateMachine() {
         replace("\"seats\", 1,", "\"seats\", 2,");
-        replace("record Book(String seat, String guest) {}", """
-                record Book(String seat, String guest, @Since(2) String note) {
+        replace("record Book(String seat, String guest) implements Command {}", """
+                record Book(String seat, String guest, @Since(2) String note) implements Command {
                     Book(String seat, String guest) {
                         this(seat, guest, "");
                     }

@@ -4,6 +4,7 @@ import static io.zab.examples.docs.SeatsProcesses.CLASS_PATH;
 import static io.zab.examples.docs.SeatsProcesses.TUTORIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.compatibility.BaselineRelease;
 import io.zab.examples.tools.machine.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,5 +71,26 @@ class TutorialTest {
 
         nodes.start(classPath, leader, peers);
         assertThat(nodes.ask(leader, "book A3 eve")).isEqualTo("3");
+    }
+
+    @Test
+    void singleRecordOfTheEarlierTutorialSurvivesAnUpgradeOfZab() throws Exception {
+        var untagged = SeatsProcesses.untaggedSeats();
+        String before = nodes.compile("before", BaselineRelease.exampleJar().toString(), untagged, TUTORIAL);
+        String after = nodes.compile("after", CLASS_PATH, untagged, TUTORIAL);
+        String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d"
+                .formatted(FreePorts.find(3).toArray());
+        for (int id = 1; id <= 3; id++) {
+            nodes.start(before, id, peers);
+        }
+        for (int id = 1; id <= 3; id++) {
+            assertThat(nodes.ask(id, "book A" + id + " ann")).isEqualTo(String.valueOf(id));
+        }
+        for (int id = 1; id <= 3; id++) {
+            nodes.kill(id);
+            nodes.start(after, id, peers);
+            assertThat(nodes.ask(id, "book B" + id + " bob")).isEqualTo(String.valueOf(3 + id));
+        }
+        assertThat(nodes.ask(1, "list")).isEqualTo("{A1=ann, A2=ann, A3=ann, B1=bob, B2=bob, B3=bob}");
     }
 }

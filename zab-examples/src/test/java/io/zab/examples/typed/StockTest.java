@@ -8,6 +8,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.Mount;
 import io.zab.Storage;
 import io.zab.ZabNodeBuilder;
+import io.zab.recipes.Coordination;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.time.Duration;
@@ -43,6 +44,37 @@ class StockTest {
                 cluster.get(1).readLocal(state -> state.count("bolt") == 9).get());
         cluster.assertReplicasAgree();
         cluster.assertStateSurvivesRestore();
+    }
+
+    record Shop(Mount<Command, Boolean, Stock> stock, Coordination recipes) {}
+
+    static Shop addShop(ZabNodeBuilder builder) {
+        Coordination recipes = Coordination.create();
+        builder.mount(recipes.mount());
+        return new Shop(addStock(builder), recipes);
+    }
+
+    @Test
+    @ZabCluster(factory = "addShop")
+    void consumerWritesToTheMountOfItsNode(TestCluster<Shop> cluster) throws Exception {
+        Shop shop = cluster.get(1);
+        shop.recipes()
+                .queue("arrivals", Codec.strings())
+                .consume(
+                        1,
+                        item -> shop.stock()
+                                .propose(new Command.Add(item.value(), 1))
+                                .get());
+
+        cluster.get(2)
+                .recipes()
+                .queue("arrivals", Codec.strings())
+                .offer("bolt")
+                .get();
+
+        cluster.await(() ->
+                cluster.get(3).stock().read(state -> state.count("bolt") > 0).get());
+        cluster.assertReplicasAgree();
     }
 
     @Test

@@ -1,27 +1,37 @@
 package io.zab.examples.docs.codecs;
 
+import static io.zab.examples.docs.codecs.StoredCommandsTest.storedCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.zab.Codec;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The examples for Jackson 2 in docs/develop/change-a-state-machine.md. */
-class Jackson2PageTest {
+class Jackson2PageTest extends JacksonValues {
     ObjectMapper json = JsonMapper.builder()
             .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
+            .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .build();
 
     record FirstOrder(long amount) {}
@@ -36,9 +46,14 @@ class Jackson2PageTest {
     private final Codec<FirstOrder> firstCodec =
             Codec.of(json::writeValueAsBytes, bytes -> json.readValue(bytes, FirstOrder.class));
 
+    @Override
+    <T> Codec<T> codecOf(Class<T> type) {
+        return Codec.of(json::writeValueAsBytes, bytes -> json.readValue(bytes, type));
+    }
+
     @Test
     void storedCommandsKeepTheirContent() throws IOException {
-        for (String stored : Files.readAllLines(Path.of("src/test/commands/version-1.jsonl"))) {
+        for (String stored : storedCommands(Path.of("src/test/commands/version-1.jsonl"))) {
             Order order = json.readValue(stored, Order.class);
             assertThat(json.readTree(json.writeValueAsBytes(order))).isEqualTo(json.readTree(stored));
             assertThat(codec.since(order)).isEqualTo(1);
@@ -82,5 +97,22 @@ class Jackson2PageTest {
     @Tag("integration")
     void addedFieldSurvivesRollbackAndRollout() throws Exception {
         Rollout.assertSafe(firstCodec, codec, new Order(100, null), new Order(100, "SPRING"));
+    }
+
+    @Test
+    void timesAreRefusedWithoutTheirModule() {
+        assertThatThrownBy(() -> codecOf(Times.class).encode(TIMES)).hasMessageContaining("jackson-datatype-jsr310");
+    }
+
+    @Test
+    void annotatedFieldLeavesTheBytesOfADefaultMapperUnchanged() throws IOException {
+        record Annotated(
+                long amount,
+                @JsonInclude(Include.NON_NULL) @Nullable String coupon) {}
+        json = new ObjectMapper();
+        byte[] stored = codecOf(FirstOrder.class).encode(new FirstOrder(100));
+
+        assertThat(codecOf(Annotated.class).encode(new Annotated(100, null))).isEqualTo(stored);
+        assertThat(codecOf(Annotated.class).decode(stored)).isEqualTo(new Annotated(100, null));
     }
 }
