@@ -63,19 +63,6 @@ final class JobGauges {
                 name);
     }
 
-    static void bindAlerts(Meters meters, String name, Supplier<Optional<JobStatus>> status) {
-        AlertGauge.RUNNERS.bind(
-                meters, name, () -> status.get().map(job -> job.nodes().size()).orElse(0));
-        AlertGauge.LAST_FAILED.bind(
-                meters,
-                name,
-                () -> ZabMetrics.bit(status.get()
-                        .flatMap(JobStatus::lastRun)
-                        .flatMap(JobStatus.Run::outcome)
-                        .filter(JobStatus.Outcome.FAILED::equals)
-                        .isPresent()));
-    }
-
     private long running(String name) {
         return value(
                 name,

@@ -25,9 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +90,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     private final DiscoveredNames foundQueues = new DiscoveredNames(this::bindFoundQueue);
     private final DiscoveredNames foundJobs = new DiscoveredNames(this::bindFoundJob);
     private volatile Set<String> foundQueueNames = Set.of();
-    private volatile Map<String, Backlog> foundBacklogs = Map.of();
+    private final DiscoveredAlerts foundAlerts;
 
     /** Creates a binder that publishes only the sums over all names. */
     public RecipeMetrics(ZabNode node, Coordination recipes) {
@@ -141,6 +139,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
         this.names.forEach(name -> queues.put(recipes.fullName(name), name));
         this.alerts = new AlertSeries(recipes, queues.keySet());
+        this.foundAlerts = new DiscoveredAlerts(recipes, bindings);
     }
 
     @Override
@@ -198,6 +197,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     /**
      * Gives up to {@link Overview#ENTRIES_MAX} of the cluster's queues and as many jobs their own depth or last success.
      * The given names come first, then the full and the longest queues and the first jobs by name. Sums by the tag {@code name} do not change.
+     * The gauges that the alert rules read prefer the names with a problem to all of those.
      *
      * <p>The alerts do not need this method. But after its first call, only it updates the names and the queues' values in
      * their gauges. So call it before each scrape, as the server does, or never.
@@ -212,18 +212,18 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
                         .reversed())
                 .map(Backlog::queue);
         // A queue ceases to exist when it is empty. It keeps its series until another one needs the place.
-        foundQueues.update(
-                Stream.of(queues.keySet().stream(), longest, foundQueueNames.stream())
-                        .flatMap(each -> each),
-                bindings);
+        List<String> usualQueues = Stream.of(queues.keySet().stream(), longest, foundQueueNames.stream())
+                .flatMap(each -> each)
+                .toList();
+        foundQueues.update(usualQueues.stream(), bindings);
         foundQueueNames = foundQueues.names();
-        foundBacklogs = backlogs.stream()
-                .filter(each -> foundQueueNames.contains(each.queue()))
-                .collect(Collectors.toMap(Backlog::queue, each -> each));
-        foundJobs.update(
-                Stream.concat(recipes.overview(names).jobs().stream(), recipes.overview().jobs().stream())
-                        .map(JobStatus::name),
-                bindings);
+        foundAlerts.updateQueues(backlogs, usualQueues);
+        List<String> usualJobs = Stream.concat(
+                        recipes.overview(names).jobs().stream(), recipes.overview().jobs().stream())
+                .map(JobStatus::name)
+                .toList();
+        foundJobs.update(usualJobs.stream(), bindings);
+        foundAlerts.updateJobs(usualJobs);
         latest = null;
     }
 
@@ -231,20 +231,12 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         if (!queues.containsKey(queue)) {
             bindDepths(meters, OTHER, queue);
         }
-        AlertGauge.OLDEST_AGE.bind(meters, queue, () -> found(queue, AlertSeries::ageSeconds));
-        AlertGauge.FULL.bind(meters, queue, () -> found(queue, backlog -> backlog.full() ? 1 : 0));
-    }
-
-    private double found(String queue, ToDoubleFunction<Backlog> value) {
-        Backlog backlog = foundBacklogs.get(queue);
-        return backlog == null ? 0 : value.applyAsDouble(backlog);
     }
 
     private void bindFoundJob(Meters meters, String job) {
         if (!names.contains(job) && !addedJobs.contains(job)) {
             bindLastSuccess(meters, job);
         }
-        JobGauges.bindAlerts(meters, job, () -> recipes.jobControl(job).localStatus());
     }
 
     private void bindLastSuccess(Meters meters, String job) {
@@ -334,6 +326,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     @Override
     public synchronized void close() {
         alerts.unbind();
+        foundAlerts.unbind();
         bindings.forEach(Meters::remove);
         bindings.clear();
         foundQueues.names().forEach(foundQueues::remove);

@@ -9,10 +9,13 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.format.Feature;
 import io.zab.recipes.internal.node.RecipeNode;
+import io.zab.recipes.internal.node.console.Backlog;
 import io.zab.recipes.job.Schedule;
 import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.QueueStats;
 import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -35,6 +38,7 @@ class AlertSeriesTest {
     });
     private final Coordination zab = cluster.get(1);
     private final RecipeMetrics metrics = new RecipeMetrics(cluster.node(1), zab);
+    private Runnable beforeScrape = () -> {};
 
     @BeforeEach
     void bind() {
@@ -51,7 +55,10 @@ class AlertSeriesTest {
 
     private void awaitSample(String meter, String name, String value) {
         String sample = meter + "\\{.*\"" + name + "\".*} " + value;
-        cluster.await(sample, () -> registry.scrape().lines().anyMatch(line -> line.matches(sample)));
+        cluster.await(sample, () -> {
+            beforeScrape.run();
+            return registry.scrape().lines().anyMatch(line -> line.matches(sample));
+        });
     }
 
     private void fillQueue(String name) {
@@ -131,6 +138,71 @@ class AlertSeriesTest {
         failJobAndStopItsRunner(zab, "z");
 
         assertThat(registry.get("zab.jobs.last.failed").gauges()).hasSize(100);
+    }
+
+    @Test
+    void discoveryFindsAFailingJobAfterTheFirstHundred() {
+        beforeScrape = metrics::discoverNames;
+        IntStream.range(0, 110).forEach(i -> zab.job("job" + i, DAILY).run(run -> {}));
+        cluster.await(() -> zab.overview().jobs().size() == 100);
+
+        failJobAndStopItsRunner(cluster.get(2).inNamespace("shop"), "report");
+
+        assertThat(registry.get("zab.jobs.last.failed").gauges()).hasSize(100);
+        assertThat(registry.get("zab.jobs.last.success").gauges())
+                .hasSize(100)
+                .allMatch(gauge -> gauge.getId().getTag("name").startsWith("job"));
+    }
+
+    @Test
+    void discoveryInANamespaceFindsAFailingJobBehindAHundredWithoutARunner() {
+        metrics.close();
+        Coordination shop = zab.inNamespace("shop");
+        var runners = IntStream.range(0, 100)
+                .mapToObj(i -> shop.job("job" + i, DAILY).run(run -> {}))
+                .toList();
+        cluster.await(() -> shop.overview().jobs().size() == 100);
+        runners.forEach(runner -> runner.stop().join());
+        shop.job("report", DAILY).run(run -> {
+            throw new IllegalStateException("the password has expired");
+        });
+        cluster.await(() -> shop.jobControl("report").localStatus().isPresent());
+        shop.jobControl("report").trigger().join();
+
+        try (RecipeMetrics ofShop = new RecipeMetrics(cluster.node(1), shop)) {
+            ofShop.bindTo(registry);
+            beforeScrape = ofShop::discoverNames;
+
+            awaitSample("zab_jobs_last_failed", "report", "1.0");
+            awaitSample("zab_jobs_runners", "job99", "0.0");
+        }
+        assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void discoveryFindsAFullQueueBehindAHundredListedOnes() {
+        beforeScrape = metrics::discoverNames;
+        IntStream.range(0, 100).forEach(i -> metrics.publishDepth("listed" + i));
+
+        fillQueue("emails");
+
+        assertThat(registry.get("zab.queue.full").gauges()).hasSize(100);
+    }
+
+    @Test
+    void discoveryFindsAnOldMessageBehindAHundredLongerQueues() {
+        var alerts = new DiscoveredAlerts(zab, List.of(new Meters(registry, cluster.node(1))));
+        long anHourAgo = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+
+        alerts.updateQueues(
+                List.of(new Backlog("emails", new QueueStats(0, 1, 0, 0, 0), anHourAgo, false)),
+                IntStream.range(0, 100).mapToObj(i -> "longer" + i).toList());
+
+        assertThat(registry.get("zab.queue.oldest.age")
+                        .tag("queue", "emails")
+                        .gauge()
+                        .value())
+                .isGreaterThan(900);
     }
 
     @Test
