@@ -60,14 +60,34 @@ record GroupHeader(
 
     /** Returns the value that ties a header to its batches: their count, or with a salt a checksum. */
     static int batchCheck(long salt, List<Batch> batches) {
-        if (salt == SegmentName.NO_SALT) {
-            return batches.size();
+        BatchCheck check = new BatchCheck(salt);
+        batches.forEach(check::add);
+        return check.value();
+    }
+
+    /** Computes {@link #batchCheck(long, List)} one batch at a time. */
+    static final class BatchCheck {
+        private final @Nullable CRC32C crc;
+        private int count;
+
+        BatchCheck(long salt) {
+            crc = salt == SegmentName.NO_SALT ? null : new CRC32C();
         }
-        CRC32C crc = new CRC32C();
-        for (Batch batch : batches) {
-            crc.update(batch.bytes().slice(Integer.BYTES, Integer.BYTES));
+
+        void add(Batch batch) {
+            count++;
+            if (crc != null) {
+                crc.update(batch.bytes().slice(Integer.BYTES, Integer.BYTES));
+            }
         }
-        return (int) crc.getValue();
+
+        int count() {
+            return count;
+        }
+
+        int value() {
+            return crc == null ? count : (int) crc.getValue();
+        }
     }
 
     /** Writes this header at the current position of {@code out}. */

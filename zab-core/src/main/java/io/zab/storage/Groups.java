@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and validates the groups in a segment file. */
@@ -47,12 +48,22 @@ final class Groups {
     static List<Placed> read(String file, FileWindow window, long position, GroupHeader header, Zxid stop)
             throws IOException {
         List<Placed> found = new ArrayList<>();
+        forEach(file, window, position, header, stop, found::add);
+        return found;
+    }
+
+    /** Like {@link #read}, but keeps no batch. The reader gets each one before the rest of the group is validated. */
+    static void forEach(
+            String file, FileWindow window, long position, GroupHeader header, Zxid stop, Consumer<Placed> reader)
+            throws IOException {
+        GroupHeader.BatchCheck check = new GroupHeader.BatchCheck(header.salt());
         long at = position + GroupHeader.BYTES;
         long groupEnd = at + header.length();
         Zxid previous = header.previous();
         while (previous.isBefore(header.last()) && previous.isBefore(stop)) {
             Batch batch = batchAt(file, window, at, groupEnd, previous);
-            found.add(new Placed(batch, at));
+            check.add(batch);
+            reader.accept(new Placed(batch, at));
             previous = batch.last();
             at += batch.lengthBytes();
         }
@@ -68,14 +79,12 @@ final class Groups {
                         "the group has batches up to " + previous + " ending at offset " + at + ", but its header says "
                                 + header.last() + " and " + groupEnd);
             }
-            List<Batch> batches = found.stream().map(Placed::batch).toList();
-            if (GroupHeader.batchCheck(header.salt(), batches) != header.batchCheck()) {
+            if (check.value() != header.batchCheck()) {
                 throw new Corruption(
-                        file, position, "the group's " + found.size() + " batches do not match its header");
+                        file, position, "the group's " + check.count() + " batches do not match its header");
             }
             checkZeros(file, window, at, GroupHeader.align(at));
         }
-        return found;
     }
 
     /** Reads the batch at {@code position}, which must follow {@code previous}. */

@@ -57,7 +57,7 @@ final class IntactPrefix {
         meta = readMeta(disk);
         snapshots = listSnapshots(disk);
         base = snapshot == null ? Zxid.NONE : snapshot.zxid();
-        segments = withUsedSpares(disk, meta, listSegments(disk, meta));
+        segments = findSegments(disk, meta);
 
         Walk walk = new Walk(UNLIMITED, batch -> {});
         walk.run();
@@ -94,6 +94,11 @@ final class IntactPrefix {
             }
         }
         return null;
+    }
+
+    /** Lists the files that may hold records, in history order, even if some are lost. */
+    static List<SegmentName> findSegments(Disk disk, @Nullable Meta meta) throws IOException {
+        return withUsedSpares(disk, meta, listSegments(disk, meta));
     }
 
     /** Lists the segments in history order, without a generation that a crash kept from being committed. */

@@ -63,7 +63,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     }
 
     /** Leaves out each segment that starts at or after one of a later generation. */
-    private static List<SegmentName> withoutTruncated(List<SegmentName> sorted) {
+    static List<SegmentName> withoutTruncated(List<SegmentName> sorted) {
         List<SegmentName> kept = new ArrayList<>();
         long generation = 0;
         for (SegmentName segment : sorted) {
@@ -97,8 +97,15 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
             for (long at = Groups.nextHeader(window, 0, name); at >= 0; at = Groups.nextHeader(window, end, name)) {
                 GroupHeader header = Objects.requireNonNull(Groups.headerAt(window, at, name));
                 if (!header.last().isBefore(next)) {
-                    return Groups.read(name.path(), window, at, header, header.last()).stream()
-                            .noneMatch(placed -> placed.batch().last().equals(next));
+                    List<Zxid> ends = new ArrayList<>();
+                    Groups.forEach(
+                            name.path(),
+                            window,
+                            at,
+                            header,
+                            header.last(),
+                            placed -> ends.add(placed.batch().last()));
+                    return !ends.contains(next);
                 }
                 end = GroupHeader.align(at + GroupHeader.BYTES + Math.max(0, header.length()));
             }

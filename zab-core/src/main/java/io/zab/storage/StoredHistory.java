@@ -109,7 +109,7 @@ public final class StoredHistory implements AutoCloseable {
                                 + ": salvage that folder"));
     }
 
-    private static DiskFile openExisting(Disk disk, String name) throws IOException {
+    static DiskFile openExisting(Disk disk, String name) throws IOException {
         if (!disk.exists(name)) {
             throw new Corruption(name, 0, "the file is missing");
         }

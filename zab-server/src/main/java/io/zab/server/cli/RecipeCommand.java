@@ -208,7 +208,8 @@ abstract class RecipeCommand extends ClientCommand {
 
     private static String cell(Map<?, ?> object, String column) {
         Object value = object.get(column);
-        if (column.equals("value") && Boolean.TRUE.equals(object.get("binary"))) {
+        // These cells are escaped already.
+        if (column.equals("payload") || (column.equals("value") && Boolean.TRUE.equals(object.get("binary")))) {
             return Terminal.escapeControls(String.valueOf(value));
         }
         return Terminal.escape(column.equals("schedule") ? ScheduleText.of(String.valueOf(value)) : value);

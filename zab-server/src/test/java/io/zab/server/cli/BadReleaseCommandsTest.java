@@ -12,6 +12,7 @@ import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
+import io.zab.server.json.JsonReader;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -84,6 +85,10 @@ class BadReleaseCommandsTest {
                     .contains("\"mount\"");
             assertThat(root.resolve("payload")).hasBinaryContent(Codec.strings().encode("six\033"));
             expect(2, "record", bad, "--data", data, "--out", data.resolve("payload"));
+            assertThat(expect(0, "record", "--data", data, "--json").out().lines())
+                    .map(JsonReader::parseObject)
+                    .contains(JsonReader.parseObject(
+                            expect(0, "record", bad, "--data", data, "--json").out()));
             expect(2, "record", "seven", "--data", data);
             assertThat(expect(1, "salvage", "--data", data, "--out", file).err())
                     .contains("--up-to")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.server.http.RawClient;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class DocumentedServers implements AutoCloseable {
 
     /** These commands change nothing, so they are repeated until the cluster has reached the documented state. */
     private static final Pattern QUERY =
-            Pattern.compile("zab (members|status|compare|job (list|status).*)|curl -s \\S+");
+            Pattern.compile("zab (members|status|compare|job (list|status).*)|curl -s \\S+|grep .*");
 
     private final Path directory;
     private final LocalShell shell;
@@ -50,6 +51,11 @@ final class DocumentedServers implements AutoCloseable {
 
     void followSection(String page, String heading) throws Exception {
         follow(between(read(page) + "\n## ", "\n## " + heading + "\n", "\n## "));
+    }
+
+    /** Runs the commands that a page shows for zab-1 between two texts on the given machine. */
+    void followOn(int id, String page, String opening, String closing) throws Exception {
+        follow(between(read(page), opening, closing).replace("zab-1$", "zab-" + id + "$"));
     }
 
     private void follow(String text) throws Exception {
@@ -113,12 +119,28 @@ final class DocumentedServers implements AutoCloseable {
             case "curl" -> {
                 return curl(id, words);
             }
+            case "grep" -> {
+                return execute(words);
+            }
             case "systemctl" -> systemctl(id, words.get(1));
             case "mv" -> Files.move(Path.of(words.get(1)), Path.of(words.get(2)));
             case "chown" -> assertThat(Path.of(words.get(words.size() - 1))).exists();
             default -> throw new AssertionError("Cannot run " + command);
         }
         return "";
+    }
+
+    private String execute(List<String> words) throws Exception {
+        Process process = new ProcessBuilder(words)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     private String curl(int id, List<String> words) throws IOException {
