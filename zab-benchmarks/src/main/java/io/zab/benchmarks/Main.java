@@ -16,6 +16,7 @@ import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.WarmUp;
+import io.zab.benchmarks.volume.VolumesCommand;
 import io.zab.benchmarks.zookeeper.ZookeeperCommand;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Option;
                 "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
         subcommands = {
             ReplicationCommand.class,
+            VolumesCommand.class,
             ScaleCommand.class,
             PeersCommand.class,
             JobsCommand.class,

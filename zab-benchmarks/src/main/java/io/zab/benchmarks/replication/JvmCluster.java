@@ -9,23 +9,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The voters of one system, in one new JVM or in a new JVM each. */
-final class JvmCluster implements AutoCloseable {
+public final class JvmCluster implements AutoCloseable {
     /** A leader that all voters follow. */
-    record Leader(int voter, long epoch) {}
+    public record Leader(int voter, long epoch) {}
 
     private final Layout layout;
+    private final IntFunction<List<String>> launchers;
     private final List<String> jvmOptions;
     private final List<VoterJvm> jvms = new ArrayList<>();
 
-    private JvmCluster(Layout layout, List<String> jvmOptions) {
+    private JvmCluster(Layout layout, IntFunction<List<String>> launchers, List<String> jvmOptions) {
         this.layout = layout;
+        this.launchers = launchers;
         this.jvmOptions = jvmOptions;
     }
 
-    /** Starts the JVMs together, and then the voters one after the other. */
+    /** Starts the cluster that a row needs. */
     static JvmCluster start(Product product, Workload workload, Path directory, List<String> jvmOptions)
             throws Exception {
         List<Integer> ports = Loopback.freePorts(workload.voters() * Layout.PORTS_PER_VOTER);
@@ -33,13 +36,20 @@ final class JvmCluster implements AutoCloseable {
         List<String> options = new ArrayList<>(jvmOptions);
         options.add("-D" + VoterJvm.TYPED_PROPERTY + "=" + (workload == Workload.TYPED));
         options.add("-D" + VoterJvm.MOUNT_PROPERTY + "=" + workload.usesMount());
-        JvmCluster cluster = new JvmCluster(layout, options);
+        return start(layout, workload.hasJvmPerVoter() ? workload.voters() : 1, jvm -> List.of(), options);
+    }
+
+    /** Starts the JVMs together, each through its launcher, and then the voters one after the other. */
+    public static JvmCluster start(
+            Layout layout, int jvmCount, IntFunction<List<String>> launchers, List<String> jvmOptions)
+            throws Exception {
+        JvmCluster cluster = new JvmCluster(layout, launchers, jvmOptions);
         try {
-            while (cluster.jvms.size() < (workload.hasJvmPerVoter() ? workload.voters() : 1)) {
-                cluster.jvms.add(new VoterJvm(options));
+            for (int jvm = 0; jvm < jvmCount; jvm++) {
+                cluster.jvms.add(new VoterJvm(launchers.apply(jvm), jvmOptions));
             }
-            product.prepare(layout);
-            for (int voter = 0; voter < workload.voters(); voter++) {
+            layout.product().prepare(layout);
+            for (int voter = 0; voter < layout.voters(); voter++) {
                 cluster.jvm(voter).start(voter, layout);
             }
             return cluster;
@@ -57,7 +67,7 @@ final class JvmCluster implements AutoCloseable {
         return layout.voters();
     }
 
-    VoterJvm jvm(int voter) {
+    public VoterJvm jvm(int voter) {
         return jvms.get(voter % jvms.size());
     }
 
@@ -66,7 +76,7 @@ final class JvmCluster implements AutoCloseable {
     }
 
     /** Waits until all voters serve in the same epoch, and one of them leads. */
-    Leader awaitLeader() throws Exception {
+    public Leader awaitLeader() throws Exception {
         return Waits.untilPresent("all voters of " + layout.product().label() + " follow one leader", this::leader);
     }
 
@@ -88,7 +98,7 @@ final class JvmCluster implements AutoCloseable {
     /** Replaces the JVM of a voter that has its own. The voter keeps its data. */
     void restart(int voter) throws Exception {
         jvms.get(voter).close();
-        jvms.set(voter, new VoterJvm(jvmOptions));
+        jvms.set(voter, new VoterJvm(launchers.apply(voter), jvmOptions));
         jvms.get(voter).start(voter, layout);
     }
 

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -116,15 +115,10 @@ final class ClosedLoop {
 
         @Override
         public void completeWith(CompletableFuture<?> outcome, long epoch) {
-            if (!blocking) {
+            if (blocking) {
+                waitFor(outcome, epoch);
+            } else {
                 Voter.Reply.super.completeWith(outcome, epoch);
-                return;
-            }
-            try {
-                outcome.get(); // zab's requests have a deadline, and the measurement has one for the other systems.
-                succeeded(epoch);
-            } catch (ExecutionException | InterruptedException e) {
-                failed(e);
             }
         }
 

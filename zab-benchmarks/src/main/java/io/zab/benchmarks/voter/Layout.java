@@ -24,6 +24,12 @@ public record Layout(Product product, List<Integer> ports, String directory) {
                 .toList();
     }
 
+    /** Returns the port at which each voter exchanges writes with the others. ZooKeeper's first port is for clients. */
+    public List<Integer> replicationPorts() {
+        int offset = product == Product.ZOOKEEPER || product == Product.ZOOKEEPER_TUNED ? 1 : 0;
+        return firstPorts().stream().map(port -> port + offset).toList();
+    }
+
     Path path() {
         return Path.of(directory);
     }

@@ -1,8 +1,10 @@
 package io.zab.benchmarks.voter;
 
 import io.zab.FailoverStep;
+import io.zab.benchmarks.load.Span;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 
 /** One running voter of a system, with a client that uses only this voter. It runs until its JVM is killed. */
 interface Voter {
@@ -26,6 +28,16 @@ interface Voter {
                     failed(failure);
                 }
             });
+        }
+
+        /** Waits for a future in {@code get()}, and reports its outcome. */
+        default void waitFor(CompletableFuture<?> outcome, long epoch) {
+            try {
+                outcome.get(); // zab's requests have a deadline, and the measurement has one for the other systems.
+                succeeded(epoch);
+            } catch (ExecutionException | InterruptedException e) {
+                failed(e);
+            }
         }
     }
 
@@ -56,6 +68,16 @@ interface Voter {
     /** Starts a read of the same value for which a quorum confirms the leader, if the system has one. */
     default void readLinearizable(Reply reply) {
         throw new UnsupportedOperationException("This system has no read that a quorum confirms");
+    }
+
+    /** Makes the later snapshots of all voters this large. */
+    default void resizeState(int mebibytes) throws Exception {
+        throw new UnsupportedOperationException("The snapshots of this system are not measured");
+    }
+
+    /** Returns the snapshots that this voter has finished since the first call, if the system reports them. */
+    default List<Span> snapshots() {
+        return List.of();
     }
 
     /** Returns the recent steps of failovers, if the system reports them. */

@@ -56,6 +56,12 @@ public final class VoterHost {
                 yield new VoterJvm.Status(voter.epoch(), voter.isLeader(), voter.position());
             }
             case MEASURE -> measure(voter(index), JSON.fromJson(argument, VoterJvm.Load.class));
+            case TIME_WRITES -> timeWrites(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
+            case RESIZE_STATE -> {
+                voter(index).resizeState(Integer.parseInt(argument));
+                yield true;
+            }
+            case SNAPSHOTS -> voter(index).snapshots();
             case KEEP_WRITING -> {
                 FailoverWriter writer = new FailoverWriter(voter(index), payload(Integer.parseInt(argument)));
                 writers.put(index, new Writing(writer, Waits.inThread("writer", writer::run)));
@@ -81,6 +87,12 @@ public final class VoterHost {
         voter.connect();
         return new ClosedLoop(load.inFlight(), load.blocking(), operation)
                 .measure(timing, DRAIN, () -> cpuTime(load.pids()));
+    }
+
+    private static TimedWrites.Result timeWrites(Voter voter, TimedWrites.Load load) throws Exception {
+        byte[] payload = payload(load.payloadBytes());
+        voter.connect();
+        return TimedWrites.run(load, reply -> voter.write(payload, reply));
     }
 
     private static Duration cpuTime(List<Long> pids) {

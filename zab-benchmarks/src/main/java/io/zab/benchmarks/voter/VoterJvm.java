@@ -1,6 +1,7 @@
 package io.zab.benchmarks.voter;
 
 import com.google.gson.Gson;
+import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import java.io.IOException;
@@ -28,6 +29,9 @@ public final class VoterJvm implements AutoCloseable {
         START,
         STATUS,
         MEASURE,
+        TIME_WRITES,
+        RESIZE_STATE,
+        SNAPSHOTS,
         KEEP_WRITING,
         PAUSE,
         RECOVERY
@@ -100,6 +104,22 @@ public final class VoterJvm implements AutoCloseable {
     public Throughput measure(int voter, Load load) throws Exception {
         Duration length = Duration.ofMillis(load.warmUpMillis() + load.measuredMillis());
         return call(Command.MEASURE, voter, load, Throughput.class, length);
+    }
+
+    /** Runs a load at a voter, and returns the times of its writes. */
+    public TimedWrites.Result timeWrites(int voter, TimedWrites.Load load) throws Exception {
+        Duration length = Duration.ofMillis(load.rampMillis() + load.measuredMillis());
+        return call(Command.TIME_WRITES, voter, load, TimedWrites.Result.class, length);
+    }
+
+    /** Makes the later snapshots of a zab cluster with {@link #MOUNT_PROPERTY} this large. */
+    public void resizeState(int voter, int mebibytes) throws Exception {
+        call(Command.RESIZE_STATE, voter, mebibytes, Boolean.class, Duration.ZERO);
+    }
+
+    /** Returns the snapshots that a voter of zab has finished since the first call. */
+    public List<Span> snapshots(int voter) throws Exception {
+        return List.of(call(Command.SNAPSHOTS, voter, true, Span[].class, Duration.ZERO));
     }
 
     /** Starts a writer at a voter, which runs until the JVM ends. */

@@ -1,21 +1,18 @@
 package io.zab.benchmarks.voter;
 
-import io.zab.Codec;
 import io.zab.FailoverStep;
 import io.zab.Mount;
 import io.zab.NodeStatus;
 import io.zab.Role;
-import io.zab.Snapshot;
-import io.zab.Transaction;
-import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.cluster.WriteCounter;
 import io.zab.benchmarks.cluster.ZabMember;
+import io.zab.benchmarks.load.Span;
+import io.zab.benchmarks.load.Waits;
 import io.zab.transport.Transport;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A zab node with the default settings and its own transport. An index after the voters makes it an observer. */
@@ -26,31 +23,12 @@ final class ZabVoter implements Voter {
     private final WriteCounter counter = new WriteCounter();
     private final @Nullable Mount<Orders.Command, Long, Orders> orders =
             Boolean.getBoolean(VoterJvm.TYPED_PROPERTY) ? Orders.mount() : null;
-    private final @Nullable Mount<byte[], Long, Payloads> payloads = Boolean.getBoolean(VoterJvm.MOUNT_PROPERTY)
-            ? Mount.of(1, "payloads", 1, Codec.bytes(), new Payloads())
-            : null;
+    private final @Nullable Mount<byte[], Long, PayloadCounter> payloads =
+            Boolean.getBoolean(VoterJvm.MOUNT_PROPERTY) ? PayloadCounter.mount() : null;
     private final ZabNode node;
 
-    /** Counts its commands. */
-    private static final class Payloads implements TypedStateMachine<byte[], Long> {
-        private long count;
-
-        @Override
-        public Long apply(byte[] command, Transaction transaction) {
-            return ++count;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            long captured = count;
-            return out -> out.writeLong(captured);
-        }
-
-        @Override
-        public void restore(DataInputStream in) throws IOException {
-            count = in.readLong();
-        }
-    }
+    /** Created on demand, so that the other measurements run without a listener. */
+    private @Nullable SnapshotTimes snapshots;
 
     ZabVoter(int index, Layout layout, Transport transport) {
         ZabNodeBuilder builder = ZabNode.builder()
@@ -119,7 +97,21 @@ final class ZabVoter implements Voter {
 
     @Override
     public void readLinearizable(Reply reply) {
-        reply.completeWith(payloads == null ? node.read(counter::writes) : payloads.read(state -> state.count), 0);
+        reply.completeWith(payloads == null ? node.read(counter::writes) : payloads.read(PayloadCounter::count), 0);
+    }
+
+    @Override
+    public void resizeState(int mebibytes) throws Exception {
+        Waits.get(Objects.requireNonNull(payloads).propose(PayloadCounter.resize(mebibytes)));
+    }
+
+    @Override
+    public List<Span> snapshots() {
+        if (snapshots == null) {
+            snapshots = new SnapshotTimes();
+            node.addMetricsListener(snapshots);
+        }
+        return snapshots.finished();
     }
 
     @Override

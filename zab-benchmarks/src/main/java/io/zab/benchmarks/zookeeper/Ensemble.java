@@ -1,6 +1,7 @@
 package io.zab.benchmarks.zookeeper;
 
 import io.zab.benchmarks.cluster.Loopback;
+import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import java.io.IOException;

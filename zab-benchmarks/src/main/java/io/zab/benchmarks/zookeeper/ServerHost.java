@@ -1,6 +1,7 @@
 package io.zab.benchmarks.zookeeper;
 
 import com.google.gson.Gson;
+import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.support.ChildJvm;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -1,5 +1,6 @@
 package io.zab.benchmarks.zookeeper;
 
+import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
