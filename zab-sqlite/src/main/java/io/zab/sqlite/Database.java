@@ -20,6 +20,7 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteLimits;
 import org.sqlite.core.Codes;
 import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
 
 /** A connection for the module's own SQL. Not thread-safe. */
 final class Database implements AutoCloseable {
@@ -35,13 +36,19 @@ final class Database implements AutoCloseable {
         void define(SqlFunctions functions) throws SQLException;
     }
 
+    interface Closer {
+        void close() throws SQLException;
+    }
+
     final SQLiteConnection connection;
     final StatementCache statements;
 
     /** Interrupts the SQL of a {@link #cancellable} connection. */
     BooleanSupplier cancelled = () -> false;
 
-    Runnable afterClose = () -> {};
+    /** Takes over the connection in {@link #close}. */
+    @Nullable
+    Closer closer;
 
     /** Receives a failure of a function or collation that SQLite would hide. */
     Consumer<SQLException> onCallbackFailure = failure -> {};
@@ -237,8 +244,8 @@ final class Database implements AutoCloseable {
     }
 
     /** Copies the pages that this connection sees. */
-    void copyTo(Path file) throws SQLException {
-        int code = connection.getDatabase().backup("main", file.toAbsolutePath().toString(), null);
+    void copyTo(Path file, DB.@Nullable ProgressObserver progress) throws SQLException {
+        int code = connection.getDatabase().backup("main", file.toAbsolutePath().toString(), progress);
         if (code != Codes.SQLITE_OK) {
             throw new SQLException("Cannot write " + file + ": " + SQLiteErrorCode.getErrorCode(code));
         }
@@ -246,10 +253,10 @@ final class Database implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
-        try {
+        if (closer == null) {
             connection.close();
-        } finally {
-            afterClose.run();
+        } else {
+            closer.close();
         }
     }
 }

@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to the database in one folder. */
-record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal) {
+record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog wal, PageFlusher flusher) {
     private static final int CACHE_KIB = 16 << 10;
 
-    static OpenDatabase in(Path folder, Migrations migrations, Database.Setup functions)
+    static OpenDatabase in(Path folder, Migrations migrations, Database.Setup functions, Fsync fsync)
             throws IOException, SQLException {
         Path file = folder.resolve(Database.FILE);
         boolean isNew;
@@ -35,9 +35,10 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
             }
             migrations.verify(db);
             Writer writer = new Writer(db);
-            WriteAheadLog wal = new WriteAheadLog(db, folder);
+            WriteAheadLog wal = new WriteAheadLog(db, folder, fsync);
             writer.beforeWrite = wal::beforeWrite;
-            return new OpenDatabase(folder, writer, new Readers(file, functions, wal), wal);
+            return new OpenDatabase(
+                    folder, writer, new Readers(file, functions, wal), wal, new PageFlusher(file, writer, wal, fsync));
         } catch (Throwable t) {
             try (db) {
                 throw t;
@@ -46,13 +47,11 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
     }
 
     Database view() throws SQLException {
-        Database view = Database.view(folder.resolve(Database.FILE), writer.db.setup());
-        wal.countCopies(1);
-        view.afterClose = () -> wal.countCopies(-1);
-        return view;
+        return flusher.openView();
     }
 
     void commit(byte[] bookmark) throws IOException, SQLException {
+        wal.requireNoFailedSync();
         if (writer.commit(bookmark)) {
             readers.onSchemaChange();
         }
@@ -88,7 +87,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
         }
         try (ScratchFolder scratch = ScratchFolder.in(parent)) {
             try (Database view = view()) {
-                view.copyTo(scratch.database());
+                view.copyTo(scratch.database(), null);
             }
             try (Database copy = Database.writable(scratch.database()).with(writer.db.setup())) {
                 copy.execute("PRAGMA journal_mode = DELETE; " + Migrations.DROP_TABLES);
@@ -103,9 +102,11 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
         }
     }
 
-    /** The writer closes last, so that it can move the WAL into the database. */
+    /** The writer closes after the readers, so that it can move the WAL into the database. */
     void close() throws IOException, SQLException {
-        try (writer;
+        flusher.stop();
+        try (flusher;
+                writer;
                 wal) {
             readers.close();
         }

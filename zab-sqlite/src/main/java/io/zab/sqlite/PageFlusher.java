@@ -1,0 +1,235 @@
+package io.zab.sqlite;
+
+import io.zab.transport.Waiting;
+import java.io.IOException;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * Writes the pages that a scan or copy has held back in the WAL to the database, and fsyncs them beside the apply thread. Otherwise the
+ * next commit would wait for one random write per page, and no lease would be renewed meanwhile. Thread-safe.
+ *
+ * <p>SQLite syncs the database and reuses the WAL only after a checkpoint that reaches the WAL's end. So the finished view stays open as
+ * a <em>pin</em>, at least one commit behind. A round syncs the WAL, moves the pin forward, copies the pages up to it, and syncs the
+ * database. After the last round the pin closes, and SQLite's own checkpoint and fsyncs find little to do.
+ *
+ * <p>Invariant: the pin stays open unless each fsync has succeeded. A system may report a write error only once, and SQLite would then
+ * discard the WAL, which has the only durable copy of the pages.
+ */
+final class PageFlusher implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
+
+    /** SQLite's automatic checkpoint copies this much of the WAL anyway. */
+    private static final long ORDINARY_BYTES = 4 << 20;
+
+    /** Less than this is not worth another round. */
+    private static final long REMAINDER_BYTES = 1 << 20;
+
+    private static final int AWAIT_SECONDS_MAX = 60;
+
+    private final Path file;
+    private final Writer writer;
+    private final WriteAheadLog wal;
+    private final Fsync fsync;
+
+    // Guarded by this.
+    private @Nullable Database pin;
+    private @Nullable Thread thread;
+
+    /** Whether another view, which may have held pages back from this round, has ended. */
+    private boolean again;
+
+    private boolean stopped;
+
+    /** Closing any descriptor of the database drops SQLite's POSIX locks, so this one stays open for longer than all connections. */
+    private @Nullable AsynchronousFileChannel pages;
+
+    PageFlusher(Path file, Writer writer, WriteAheadLog wal, Fsync fsync) {
+        this.file = file;
+        this.writer = writer;
+        this.wal = wal;
+        this.fsync = fsync;
+    }
+
+    /** Opens a view for a scan or a copy. Closing it starts a flush if it has held pages back. */
+    Database openView() throws SQLException {
+        long commits = wal.commits();
+        boolean prolongsLargeWal = isPinned() && wal.isLarge();
+        Database view = Database.view(file, writer.db.setup());
+        wal.countCopies(1);
+        view.closer = () -> {
+            view.closer = () -> {};
+            // A simulation does everything on its apply thread, and gets no second one.
+            if (wal.commits() == commits || wal.bytes() <= ORDINARY_BYTES || writer.isOnApplyThread()) {
+                release(view);
+                return;
+            }
+            start(view);
+            if (prolongsLargeWal) {
+                awaitWhileWritesContinue();
+            }
+        };
+        return view;
+    }
+
+    /** Makes the view the pin, or releases it. */
+    private synchronized void start(Database view) throws SQLException {
+        if (stopped || pin != null) {
+            release(view); // The next round must not find it open.
+            again = true;
+            return;
+        }
+        view.cancelled = () -> false;
+        try {
+            if (pages == null) {
+                pages = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
+            }
+            AsynchronousFileChannel channel = pages;
+            thread = new Thread(() -> flush(view, channel), "zab-sqlite-flush");
+            thread.setDaemon(true);
+            thread.start();
+            pin = view;
+        } catch (IOException | OutOfMemoryError e) {
+            warnOfDelay(e);
+            release(view);
+        }
+    }
+
+    private void flush(Database view, AsynchronousFileChannel channel) {
+        try {
+            do {
+                runRounds(view, channel);
+            } while (!finish(false));
+            return;
+        } catch (InterruptedException closing) {
+            // The writer's last checkpoint does the rest.
+        } catch (Throwable t) {
+            if (t instanceof IOException || Failures.has(t, SQLiteErrorCode.SQLITE_IOERR_FSYNC)) {
+                wal.onFailedSync(t);
+                LOG.error(
+                        "Cannot sync {} or its WAL, so the next commit stops this node. Check the data disk", file, t);
+            } else {
+                warnOfDelay(t); // SQLite repeats a copy that has failed, for example on a full disk.
+            }
+        }
+        finish(true);
+    }
+
+    /** Each round handles the commits during the one before. If the rounds hardly shrink, the disk is too slow for the load. */
+    private void runRounds(Database view, AsynchronousFileChannel channel)
+            throws IOException, ExecutionException, InterruptedException {
+        long copied = 0;
+        long round;
+        long left;
+        do {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            wal.syncFile(); // The checkpoint would do this while commits wait.
+            round = wal.betweenCommits(() -> copyPages(view)) - copied;
+            fsync.force(file, channel);
+            copied += round;
+            left = wal.bytes() - copied;
+        } while (left > REMAINDER_BYTES && left < round * 3 / 4);
+    }
+
+    /** Returns the WAL's size. Only the writer's connection checkpoints, so no checkpoint runs beside a commit. */
+    private long copyPages(Database view) throws SQLException {
+        view.update("ROLLBACK");
+        view.beginRead();
+        // This commit changes nothing, but leaves the pin behind the WAL's end.
+        writer.db.execute("PRAGMA main.user_version = " + writer.db.number("PRAGMA main.user_version"));
+        writer.db.execute("PRAGMA main.wal_checkpoint(PASSIVE)");
+        return wal.bytes();
+    }
+
+    /** Returns false if more rounds are needed. */
+    private synchronized boolean finish(boolean givesUp) {
+        boolean ends = givesUp || !again;
+        again = false;
+        if (ends && !wal.hasFailed()) {
+            unpin();
+        }
+        return ends;
+    }
+
+    private synchronized void unpin() {
+        Database view = pin;
+        pin = null;
+        try {
+            if (view != null) {
+                release(view);
+            }
+        } catch (SQLException e) {
+            LOG.warn("Cannot close a view of {}. Restart this node if its WAL keeps growing", file, e);
+        }
+    }
+
+    private void release(Database view) throws SQLException {
+        try {
+            view.connection.close();
+        } finally {
+            wal.countCopies(-1);
+        }
+    }
+
+    private void warnOfDelay(Throwable cause) {
+        LOG.warn(
+                "Cannot write the pages of {} in the background, so the next commit may be slow: {}",
+                file,
+                cause.toString());
+    }
+
+    synchronized boolean isPinned() {
+        return pin != null;
+    }
+
+    /** Slows a caller whose views follow each other so closely that their flushes would leave no moment to reset the WAL. */
+    private void awaitWhileWritesContinue() {
+        long seen = -1;
+        for (int i = 0; i < AWAIT_SECONDS_MAX && seen != wal.commits(); i++) {
+            seen = wal.commits();
+            if (endsWithinASecond()) {
+                return;
+            }
+        }
+    }
+
+    private boolean endsWithinASecond() {
+        Thread running;
+        synchronized (this) {
+            running = thread;
+        }
+        return running == null || Waiting.forEnd(running, System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+    }
+
+    /** Waits only for an fsync in flight. The writer's last checkpoint would wait for the same pages, and must not run if they are lost. */
+    void stop() {
+        synchronized (this) {
+            stopped = true;
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+        while (!endsWithinASecond()) {
+            LOG.debug("Closing {} waits for an fsync", file);
+        }
+    }
+
+    /** Call it after the writer has closed. A remaining pin is read-only, so it leaves the WAL for the next start. */
+    @Override
+    public synchronized void close() throws IOException {
+        unpin();
+        if (pages != null) {
+            pages.close();
+        }
+    }
+}
