@@ -13,6 +13,7 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.NodeMetrics;
 import io.zab.runtime.support.Threads;
 import io.zab.storage.BackupFile;
+import io.zab.storage.ViewOutput;
 import io.zab.storage.disk.NewFile;
 import io.zab.transport.Waiting;
 import java.io.IOException;
@@ -199,13 +200,14 @@ final class BackupJob {
             viewThreads = views.threads();
             View view = takeView(views);
             views.start();
+            ViewOutput.Check syncs = views.hasDatabase() ? LowDiskLimit.earlySyncs(target::sync) : () -> {};
             BackupFile.write(
                     target,
                     view.header(),
                     view.format(),
                     view.state(),
                     views::requireWanted,
-                    () -> requireSpace(target));
+                    syncs.and(() -> requireSpace(target)));
             target.publish();
             return view.header().zxid();
         }

@@ -5,6 +5,7 @@ import io.zab.runtime.apply.StateMachineRunner;
 import io.zab.runtime.mount.OpenViews;
 import io.zab.storage.ViewOutput;
 import io.zab.transport.Waiting;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +26,7 @@ final class BackupViews implements AutoCloseable {
     private final LowDiskLimit lowDisk;
     private final UnaryOperator<String> threadNames;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private volatile boolean hasDatabase;
     private volatile boolean closed;
 
     BackupViews(
@@ -52,11 +54,24 @@ final class BackupViews implements AutoCloseable {
 
     /** This pipe is also full while another mount is written, so its own waits do not count. */
     Snapshot pipeDatabase(Snapshot database) {
+        hasDatabase = true;
         return pipe("backup-database", database, lowDisk.and(this::requireWanted), nanos -> {});
     }
 
     Snapshot pipeToDisk(Snapshot all) {
-        return pipe("backup-view", all, this::requireWanted, lowDisk::countWait);
+        Snapshot pipe = pipe("backup-view", all, this::requireWanted, lowDisk::countWait);
+        return out -> pipe.writeTo(new DataOutputStream(out) {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
+                super.write(bytes, offset, length);
+                lowDisk.endPause();
+            }
+        });
+    }
+
+    /** Whether a view holds a copy on the data disk, so that the {@link LowDiskLimit} applies. */
+    boolean hasDatabase() {
+        return hasDatabase;
     }
 
     private Snapshot pipe(String name, Snapshot view, ViewOutput.Check check, LongConsumer waits) {

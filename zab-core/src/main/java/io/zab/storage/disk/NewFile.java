@@ -112,15 +112,20 @@ public final class NewFile implements AutoCloseable {
         return temporary;
     }
 
+    /** Makes the bytes that the temporary file has so far durable. */
+    public void sync() throws IOException {
+        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+    }
+
     /**
      * Durably gives the file its name. If this throws, the name is as it was before.
      *
      * @throws ZabException if the target has been created in the meantime
      */
     public void publish() throws IOException {
-        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            file.force(true);
-        }
+        sync();
         try {
             link();
         } catch (FileAlreadyExistsException e) {

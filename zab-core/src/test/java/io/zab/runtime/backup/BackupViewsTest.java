@@ -53,22 +53,24 @@ class BackupViewsTest {
     }
 
     @Test
-    void shortWaitsForTheShareCount() throws Exception {
-        Snapshot all = views.pipeToDisk(out -> out.write(new byte[1 << 20]));
-        Thread view = views.threads().get(1);
-        DataOutputStream share = new DataOutputStream(new ByteArrayOutputStream() {
+    void shareThatTakesSecondsForEachChunkReceivesTheWholeDatabase() throws Exception {
+        low.set(false);
+        LowDiskLimit fresh = new LowDiskLimit(low::get);
+        low.set(true);
+        ByteArrayOutputStream share = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
-                while (view.isAlive() && view.getState() != Thread.State.TIMED_WAITING) {
-                    Thread.onSpinWait();
-                }
+                fresh.countWait(TimeUnit.SECONDS.toNanos(3));
+                super.write(bytes, offset, length);
             }
-        });
-        view.start();
+        };
+        try (BackupViews slow = new BackupViews(new OpenViews().newGroup(), () -> {}, fresh, name -> name)) {
+            Snapshot all = slow.pipeToDisk(slow.pipeDatabase(out -> out.write(new byte[4 << 20])));
+            slow.start();
+            all.writeTo(new DataOutputStream(share));
+        }
 
-        all.writeTo(share);
-
-        assertThatThrownBy(limit::run).hasMessageContaining("Add space to the data disk");
+        assertThat(share.size()).isEqualTo(4 << 20);
     }
 
     @Test
