@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.collect.AsciiOutput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -69,7 +70,15 @@ final class StreamedValue<T> extends Additions.Receiver {
             throw e; // The stream cannot be rewound.
         }
         markChanging(value.getClass());
-        out.write(Additions.encode(layout, value));
+        byte[] bytes = Additions.encode(layout, value);
+        synchronized (lockOf(out)) {
+            out.write(bytes);
+        }
+    }
+
+    /** Returns the stream's own lock where it is known, which also holds back rows that are written without a codec. */
+    private static Object lockOf(DataOutput out) {
+        return out instanceof AsciiOutput snapshot ? snapshot.writeLock() : out;
     }
 
     private static void markChanging(Class<?> type) {
@@ -94,17 +103,20 @@ final class StreamedValue<T> extends Additions.Receiver {
         } catch (ChangedException e) {
             return false;
         }
-        // A value that fits takes one call, so that several threads can write rows to a snapshot's stream.
-        if (!first.hasHeader() && body.isWhole()) {
-            body.copyTo(out);
-        } else if (first.length() <= limit) {
-            ByteOutput whole = new ByteOutput((int) first.length());
-            first.writeTo(whole);
-            out.write(whole.buffer);
-        } else {
-            BoundedOutput stream = new BoundedOutput(out);
-            first.writeTo(stream);
-            stream.flush();
+        // Several threads may write rows to one stream. A value that fits takes one call, which suffices even if each
+        // thread wraps the stream. The lock keeps the calls of a larger value together.
+        synchronized (lockOf(out)) {
+            if (!first.hasHeader() && body.isWhole()) {
+                body.copyTo(out);
+            } else if (first.length() <= limit) {
+                ByteOutput whole = new ByteOutput((int) first.length());
+                first.writeTo(whole);
+                out.write(whole.buffer);
+            } else {
+                BoundedOutput stream = new BoundedOutput(out);
+                first.writeTo(stream);
+                stream.flush();
+            }
         }
         body.returnBuffer();
         return true;

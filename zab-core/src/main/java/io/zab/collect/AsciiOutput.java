@@ -12,4 +12,9 @@ public abstract class AsciiOutput extends DataOutputStream {
 
     /** Has the effect of writing the text's bytes as one array. The text must be ASCII. */
     public abstract void writeAscii(String text) throws IOException;
+
+    /** Returns the monitor under which arrays are written. Its holder can write several with nothing in between. */
+    public final Object writeLock() {
+        return out;
+    }
 }

@@ -13,7 +13,7 @@ import java.util.Objects;
  * bytes are written under the buffer's lock, so a parallel stream may write each row with one call.
  */
 public class BufferedOutput extends AsciiOutput {
-    private final Object lock = out;
+    private final Object lock = writeLock();
 
     public BufferedOutput(OutputStream destination) {
         super(new Buffer(destination));
