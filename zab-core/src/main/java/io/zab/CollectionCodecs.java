@@ -31,10 +31,26 @@ final class CollectionCodecs {
     record ListOf<T>(Codec<T> elements) implements Codec<List<T>> {
         @Override
         public void write(List<T> list, DataOutput out) throws IOException {
-            out.writeInt(list.size());
+            int size = list.size();
+            out.writeInt(size);
+            int written = 0;
             for (T element : list) {
+                if (written >= size) {
+                    throw wrongSize(list, size, "more");
+                }
                 elements.write(present(element, "list"), out);
+                written++;
             }
+            if (written != size) {
+                throw wrongSize(list, size, String.valueOf(written));
+            }
+        }
+
+        /** Such bytes would never load. Sets and maps store the number that they gave, so their size may be an estimate. */
+        private static IOException wrongSize(List<?> list, int size, String given) {
+            return new IOException("a list of size " + size + " gave " + given + " elements ("
+                    + list.getClass().getName()
+                    + "). It must not change while it is written, and must be iterable repeatedly. Write a copy");
         }
 
         @Override

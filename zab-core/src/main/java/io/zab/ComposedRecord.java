@@ -99,7 +99,7 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
     record Added(int position, int since, Object empty, Codec<Object> codec) implements Codec<Object> {
         @Override
         public void write(Object value, DataOutput out) throws IOException {
-            if (out instanceof ByteOutput bytes && bytes.additions != null && !empty.equals(value)) {
+            if (out instanceof ByteOutput bytes && bytes.additions != null && !isEmpty(value)) {
                 bytes.additions.add(position, codec, value);
             }
         }
@@ -114,7 +114,12 @@ record ComposedRecord(MethodHandle writer, MethodHandle reader, int since, List<
 
         @Override
         public int since(Object value) {
-            return empty.equals(value) ? 1 : Math.max(since, codec.since(value));
+            return isEmpty(value) ? 1 : Math.max(since, codec.since(value));
+        }
+
+        /** A list over an exhausted cursor equals the empty list, but has a size. Its codec must see it, and fail. */
+        private boolean isEmpty(Object value) {
+            return empty.equals(value) && !(value instanceof List<?> list && list.size() != 0);
         }
     }
 
