@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class StrayTestsTest {
     private static final Pattern JUNIT = Pattern.compile("(?m)^import (static )?(org\\.junit|kotlin\\.test)\\.");
 
     @Test
+    @Tag("integration") // A reader who runs the default tier may have a project of their own in the clone.
     void everyTestFileLiesInAModuleOrASample() throws IOException {
         assertThat(strayTests(Path.of("..")))
                 .as("No build runs these tests. Move each to src/test/java of a module or a sample."

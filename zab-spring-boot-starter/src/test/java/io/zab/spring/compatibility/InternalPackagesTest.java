@@ -71,12 +71,14 @@ class InternalPackagesTest {
     }
 
     private static List<ModuleDescriptor> modules() throws IOException {
-        try (Stream<Path> folders = Files.list(Path.of(".."))) {
-            return folders.map(folder -> folder.resolve("target/classes"))
-                    .filter(classes -> Files.exists(classes.resolve("module-info.class")))
-                    .map(classes ->
-                            ModuleFinder.of(classes).findAll().iterator().next().descriptor())
-                    .toList();
-        }
+        // Other folders of the clone may hold a reader's own projects.
+        return Pattern.compile("<module>(.*?)</module>")
+                .matcher(Files.readString(Path.of("../pom.xml")))
+                .results()
+                .map(module -> Path.of("..", module.group(1), "target/classes"))
+                .filter(classes -> Files.exists(classes.resolve("module-info.class")))
+                .map(classes ->
+                        ModuleFinder.of(classes).findAll().iterator().next().descriptor())
+                .toList();
     }
 }
