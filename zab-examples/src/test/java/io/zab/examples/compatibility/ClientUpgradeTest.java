@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrades three servers while a client of their release and a current client stay connected. So each client works with
@@ -57,29 +59,17 @@ class ClientUpgradeTest extends ProcessUpgrade {
         upgradeAndVerify(BaselineRelease.exampleJar(), Features.VERSION_6);
     }
 
-    @Test
-    void clientsKeepTheirRecipesDuringAnUpgradeFromTheNinthRelease() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.9.0"), Features.VERSION_6);
-    }
-
-    @Test
-    void clientsKeepTheirRecipesDuringAnUpgradeFromTheEighthRelease() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.8.0"), Features.VERSION_6);
-    }
-
-    @Test
-    void clientsKeepTheirRecipesDuringAnUpgradeFromTheSeventhRelease() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.7.0"), Features.VERSION_6);
-    }
-
-    @Test
-    void clientsKeepTheirRecipesDuringAnUpgradeFromTheSixthRelease() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.6.0"), Features.VERSION_5);
-    }
-
-    @Test
-    void clientsKeepTheirRecipesDuringAnUpgradeFromTheFifthRelease() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.5.0"), Features.VERSION_4);
+    @ParameterizedTest
+    @CsvSource({
+        "0.10.0, VERSION_6",
+        "0.9.0, VERSION_6",
+        "0.8.0, VERSION_6",
+        "0.7.0, VERSION_6",
+        "0.6.0, VERSION_5",
+        "0.5.0, VERSION_4"
+    })
+    void clientsKeepTheirRecipesDuringAnUpgradeFromAnOlderRelease(String version, Features features) throws Exception {
+        upgradeAndVerify(BaselineRelease.exampleJar(version), features);
     }
 
     private void upgradeAndVerify(Path releaseJar, Features features) throws Exception {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Upgrades an application that runs a job, a consumer and named workers, and whose log recycles its segments. */
 @Tag("long")
@@ -49,43 +51,21 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
         upgradeAndVerify(BaselineRelease.exampleJar());
     }
 
-    @Test
-    void upgradeFromTheNinthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.9.0"));
-    }
-
-    @Test
-    void upgradeFromTheEighthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.8.0"));
-    }
-
-    @Test
-    void upgradeFromTheSeventhReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar("0.7.0"));
-    }
-
-    @Test
-    void upgradeFromTheSixthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        features = Features.VERSION_5;
-        upgradeAndVerify(BaselineRelease.exampleJar("0.6.0"));
-    }
-
-    @Test
-    void upgradeFromTheFifthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        features = Features.VERSION_4;
-        upgradeAndVerify(BaselineRelease.exampleJar("0.5.0"));
-    }
-
-    @Test
-    void upgradeFromTheFourthReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        features = Features.VERSION_3;
-        upgradeAndVerify(BaselineRelease.exampleJar("0.4.0"));
-    }
-
-    @Test
-    void upgradeFromTheThirdReleaseKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        features = Features.VERSION_2;
-        upgradeAndVerify(BaselineRelease.exampleJar("0.3.0"));
+    @ParameterizedTest
+    @CsvSource({
+        "0.10.0, VERSION_6",
+        "0.9.0, VERSION_6",
+        "0.8.0, VERSION_6",
+        "0.7.0, VERSION_6",
+        "0.6.0, VERSION_5",
+        "0.5.0, VERSION_4",
+        "0.4.0, VERSION_3",
+        "0.3.0, VERSION_2"
+    })
+    void upgradeFromAnOlderReleaseKeepsEqualStateAndStartsNoOccurrenceTwice(String version, Features used)
+            throws Exception {
+        features = used;
+        upgradeAndVerify(BaselineRelease.exampleJar(version));
     }
 
     @Test

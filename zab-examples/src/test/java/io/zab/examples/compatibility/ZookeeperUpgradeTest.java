@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Upgrades {@code zookeeper serve} while one session stays with each node, and a further one moves between them. */
 @Tag("long")
@@ -70,50 +72,24 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
         upgradeAndVerify();
     }
 
-    @Test
-    void upgradeFromTheNinthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.9.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
+    @ParameterizedTest
+    @CsvSource({
+        "0.10.0, zk_tree_bytes",
+        "0.9.0, zk_tree_bytes",
+        "0.8.0, zk_tree_bytes",
+        "0.7.0, zk_tree_bytes",
+        "0.6.0, zk_tree_bytes",
+        "0.5.0, zk_tree_bytes",
+        "0.4.0, zk_approximate_data_size"
+    })
+    void upgradeFromAnOlderReleaseKeepsEphemeralNodesAndWatches(String version, String sizeMetric) throws Exception {
+        startWithSessions(BaselineRelease.exampleJar(version));
+        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce(sizeMetric));
         upgradeAndVerify();
     }
 
     @Test
-    void upgradeFromTheEighthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.8.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromTheSeventhReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.7.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromTheSixthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.6.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromTheFifthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.5.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromTheFourthReleaseKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.4.0"));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_approximate_data_size"));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromTheThirdReleaseKeepsEphemeralNodesAndWatches() throws Exception {
+    void upgradeFromVersionOneOfTheMountKeepsEphemeralNodesAndWatches() throws Exception {
         startWithSessions(BaselineRelease.exampleJar("0.3.0"));
         upgradeAndVerify();
     }

@@ -20,73 +20,31 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Like {@link RollingUpgradeTest}, from the releases before the baseline. */
 @Tag("long")
 @Timeout(600)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
 class OlderReleasesUpgradeTest {
+    static final List<String> VERSIONS =
+            List.of("0.10.0", "0.9.0", "0.8.0", "0.7.0", "0.6.0", "0.5.0", "0.4.0", "0.3.0", "0.2.0");
+
     private static String first;
-    private static String second;
-    private static String third;
-    private static String fourth;
-    private static String fifth;
-    private static String sixth;
-    private static String seventh;
-    private static String eighth;
-    private static String ninth;
 
     @BeforeAll
     static void buildReleases() throws Exception {
         first = BaselineRelease.exampleJar("0.1.0").toString();
-        second = BaselineRelease.exampleJar("0.2.0").toString();
-        third = BaselineRelease.exampleJar("0.3.0").toString();
-        fourth = BaselineRelease.exampleJar("0.4.0").toString();
-        fifth = BaselineRelease.exampleJar("0.5.0").toString();
-        sixth = BaselineRelease.exampleJar("0.6.0").toString();
-        seventh = BaselineRelease.exampleJar("0.7.0").toString();
-        eighth = BaselineRelease.exampleJar("0.8.0").toString();
-        ninth = BaselineRelease.exampleJar("0.9.0").toString();
+        for (String version : VERSIONS) {
+            BaselineRelease.exampleJar(version);
+        }
     }
 
-    @Test
-    void upgradeFromTheNinthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(ninth, directory);
-    }
-
-    @Test
-    void upgradeFromTheEighthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(eighth, directory);
-    }
-
-    @Test
-    void upgradeFromTheSeventhReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(seventh, directory);
-    }
-
-    @Test
-    void upgradeFromTheSixthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(sixth, directory);
-    }
-
-    @Test
-    void upgradeFromTheFifthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(fifth, directory);
-    }
-
-    @Test
-    void upgradeFromTheFourthReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(fourth, directory);
-    }
-
-    @Test
-    void upgradeFromTheThirdReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(third, directory);
-    }
-
-    @Test
-    void upgradeFromTheSecondReleaseKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        RollingUpgradeTest.upgradeAndVerify(second, directory);
+    @ParameterizedTest
+    @FieldSource("VERSIONS")
+    void upgradeKeepsEqualStateAndLosesNoWrite(String version, @TempDir Path directory) throws Exception {
+        RollingUpgradeTest.upgradeAndVerify(BaselineRelease.exampleJar(version).toString(), directory);
     }
 
     @Test
