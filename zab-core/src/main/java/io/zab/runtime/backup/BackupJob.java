@@ -47,6 +47,7 @@ final class BackupJob {
     private final long deadlineNanos;
     private final long reserveBytes;
     private final BooleanSupplier diskLow;
+    private final BooleanSupplier diskTight;
     private final OpenViews openViews;
     private final Function<BackupViews, CompletableFuture<@Nullable View>> read;
     private final Callbacks callbacks;
@@ -71,6 +72,7 @@ final class BackupJob {
             long deadlineNanos,
             long reserveBytes,
             BooleanSupplier diskLow,
+            BooleanSupplier diskTight,
             OpenViews openViews,
             Function<BackupViews, CompletableFuture<@Nullable View>> read,
             Callbacks callbacks,
@@ -80,6 +82,7 @@ final class BackupJob {
         this.deadlineNanos = deadlineNanos;
         this.reserveBytes = reserveBytes;
         this.diskLow = diskLow;
+        this.diskTight = diskTight;
         this.openViews = openViews;
         this.read = read;
         this.callbacks = callbacks;
@@ -200,7 +203,7 @@ final class BackupJob {
             viewThreads = views.threads();
             View view = takeView(views);
             views.start();
-            ViewOutput.Check syncs = views.hasDatabase() ? LowDiskLimit.earlySyncs(target::sync) : () -> {};
+            ViewOutput.Check syncs = views.hasDatabase() ? LowDiskLimit.earlySyncs(diskTight, target::sync) : () -> {};
             BackupFile.write(
                     target,
                     view.header(),

@@ -34,14 +34,19 @@ final class LowDiskLimit implements ViewOutput.Check {
         this.lowBefore = diskLow.getAsBoolean();
     }
 
-    /** Returns a step to run after each MiB. It splits the 32 MiB before a backup's first fsync into 1, 3, 8 and 20. */
-    static ViewOutput.Check earlySyncs(ViewOutput.Check sync) {
+    /**
+     * Returns a step to run after each MiB. Once the data disk is tight, it syncs after 1, 3 and 8 further MiB, which leads up
+     * to the usual 32. Other backups do not pay for these fsyncs.
+     */
+    static ViewOutput.Check earlySyncs(BooleanSupplier diskTight, ViewOutput.Check sync) {
         return new ViewOutput.Check() {
             private long mebibytes;
 
             @Override
             public void run() throws IOException {
-                mebibytes++;
+                if (mebibytes > 0 || diskTight.getAsBoolean()) {
+                    mebibytes++;
+                }
                 if (mebibytes == 1 || mebibytes == 4 || mebibytes == 12) {
                     sync.run();
                 }

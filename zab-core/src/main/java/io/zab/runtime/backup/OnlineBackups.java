@@ -15,6 +15,8 @@ import io.zab.runtime.request.PendingRead;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.support.Nanos;
+import io.zab.storage.Store;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ public final class OnlineBackups {
     private final StateMachineRunner runner;
     private final Callbacks callbacks;
     private final NodeScope scope;
+    private final Store store;
     private final long reserveBytes;
 
     // Guarded by this.
@@ -53,11 +56,17 @@ public final class OnlineBackups {
     private boolean closed;
 
     public OnlineBackups(
-            Applier applier, StateMachineRunner runner, Callbacks callbacks, long reserveBytes, NodeScope scope) {
+            Applier applier,
+            StateMachineRunner runner,
+            Callbacks callbacks,
+            Store store,
+            long reserveBytes,
+            NodeScope scope) {
         this.scope = scope;
         this.applier = applier;
         this.runner = runner;
         this.callbacks = callbacks;
+        this.store = store;
         this.reserveBytes = reserveBytes;
     }
 
@@ -76,6 +85,7 @@ public final class OnlineBackups {
                 until,
                 reserveBytes,
                 diskLow,
+                this::isDiskTight,
                 runner.views(),
                 views -> admission.admit(
                         new PendingRead<@Nullable View>(
@@ -86,6 +96,15 @@ public final class OnlineBackups {
         jobs.add(job);
         job.start();
         return job.future();
+    }
+
+    /** Whether the data disk is near its reserve or below it. The node's periodic sample may not show a new copy yet. */
+    private boolean isDiskTight() {
+        try {
+            return store.usableBytes() / 2 < reserveBytes;
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     private @Nullable ZabException refusal(Path file, Duration deadline) {

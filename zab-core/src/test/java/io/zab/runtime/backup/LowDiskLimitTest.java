@@ -37,7 +37,7 @@ class LowDiskLimitTest {
         low.set(true);
         AtomicLong cached = new AtomicLong();
         ViewOutput.Check sync = () -> countWaits(limit, cached.getAndSet(0) * millisPerMebibyte);
-        ViewOutput.Check early = LowDiskLimit.earlySyncs(sync);
+        ViewOutput.Check early = LowDiskLimit.earlySyncs(low::get, sync);
         for (int mebibytes = 1; mebibytes <= 200; mebibytes++) {
             cached.incrementAndGet();
             early.run();
