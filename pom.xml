@@ -43,7 +43,7 @@
     <!-- Runtime dependencies of the library. docs/internals/dependencies.md gives the reason for each. -->
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
@@ -54,17 +54,17 @@
     <micrometer.oldest.version>1.15.12</micrometer.oldest.version>
 
     <!-- Used only by the server, the examples and the tests. -->
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
-    <logback.version>1.6.8</logback.version>
-    <jetty.version>12.1.15</jetty.version>
-    <jackson.version>2.23.0</jackson.version>
+    <logback.version>1.6.10</logback.version>
+    <jetty.version>12.1.16</jetty.version>
+    <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <selenium.version>4.53.0</selenium.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <commons-io.version>2.22.0</commons-io.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>

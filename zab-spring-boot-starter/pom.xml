@@ -16,15 +16,15 @@
   <properties>
     <!-- The starter is compiled for the oldest version of each generation. ConsumerProjectTest runs applications on all three. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.0.10</spring-boot-4.version>
-    <spring-boot.newest.version>4.2.0</spring-boot.newest.version>
+    <spring-boot-4.version>4.0.11</spring-boot-4.version>
+    <spring-boot.newest.version>4.2.1</spring-boot.newest.version>
     <!-- The versions that Spring Boot 3.5 manages. -->
     <spring-integration.version>6.5.10</spring-integration.version>
     <spring-framework.version>6.2.19</spring-framework.version>
     <jackson-2.version>2.21.4</jackson-2.version>
     <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
     <!-- The version that Spring Boot 4.0 manages. -->
-    <jackson-3.version>3.1.8</jackson-3.version>
+    <jackson-3.version>3.1.9</jackson-3.version>
     <!-- ShedLock 6 is made for Spring Boot 3, and ShedLock 7 for Spring Boot 4. -->
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-7.version>7.10.1</shedlock-7.version>

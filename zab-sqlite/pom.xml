@@ -37,7 +37,7 @@
     <dependency>
       <groupId>org.jdbi</groupId>
       <artifactId>jdbi3-core</artifactId>
-      <version>3.49.5</version>
+      <version>3.49.6</version>
       <scope>test</scope>
     </dependency>
     <dependency>

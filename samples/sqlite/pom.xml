@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.jdbi</groupId>
       <artifactId>jdbi3-core</artifactId>
-      <version>3.49.5</version>
+      <version>3.49.6</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
