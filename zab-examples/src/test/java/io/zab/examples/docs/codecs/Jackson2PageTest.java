@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.zab.Codec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,6 +103,13 @@ class Jackson2PageTest extends JacksonValues {
     @Test
     void timesAreRefusedWithoutTheirModule() {
         assertThatThrownBy(() -> codecOf(Times.class).encode(TIMES)).hasMessageContaining("jackson-datatype-jsr310");
+    }
+
+    @Test
+    void timesKeepTheirOffsetAndZone() throws IOException {
+        json.registerModule(new JavaTimeModule());
+
+        assertThat(readBack(Times.class, TIMES)).isEqualTo(TIMES);
     }
 
     @Test
