@@ -130,7 +130,9 @@ public final class BulkVoter {
                 Waits.untilPresent(
                         "a regular snapshot is written",
                         () -> snapshots.finished().stream().findAny());
-            case FILL -> writeAll(PagedRows.ROWS, 256, rows::propose);
+            // A node estimates its backlog from the first, cold commands, and would reject these with the usual
+            // deadline.
+            case FILL -> writeAll(PagedRows.ROWS, 64, id -> rows.propose(id, LIMIT));
             case CHECKPOINT -> {
                 Waits.get(node.readBarrier(LIMIT));
                 yield node.admin().takeSnapshot(LIMIT).get();
