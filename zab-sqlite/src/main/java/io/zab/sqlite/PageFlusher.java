@@ -123,22 +123,24 @@ final class PageFlusher implements AutoCloseable {
         finish(true);
     }
 
-    /** Each round handles the commits during the one before. If the rounds hardly shrink, the disk is too slow for the load. */
+    /**
+     * Each round handles the commits during the one before. The rounds end unless each leaves clearly less than the one before, because
+     * the WAL grows for as long as they run.
+     */
     private void runRounds(Database view, AsynchronousFileChannel channel)
             throws IOException, ExecutionException, InterruptedException {
-        long copied = 0;
-        long round;
-        long left;
+        long left = Long.MAX_VALUE;
+        long before;
         do {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             wal.syncFile(); // The checkpoint would do this while commits wait.
-            round = wal.betweenCommits(() -> copyPages(view)) - copied;
+            long copied = wal.betweenCommits(() -> copyPages(view));
             fsync.force(file, channel);
-            copied += round;
+            before = Math.min(left, copied);
             left = wal.bytes() - copied;
-        } while (left > REMAINDER_BYTES && left < round * 3 / 4);
+        } while (left > REMAINDER_BYTES && left < before * 3 / 4);
     }
 
     /** Returns the WAL's size. Only the writer's connection checkpoints, so no checkpoint runs beside a commit. */

@@ -176,6 +176,21 @@ class PageFlusherTest {
         assertThat(syncs.hasNext()).isFalse();
     }
 
+    @Test
+    void roundsEndIfSteadyWritesLeaveAsMuchAfterEach() throws Exception {
+        Call wal = reach(Phase.SECOND_WAL);
+        update(ROWS / 4);
+        wal.succeed();
+        Call pages = syncs.next(PAGES);
+        update(ROWS / 4);
+        pages.succeed();
+
+        await(() -> !isPinned() || syncs.hasNext());
+        assertThat(syncs.hasNext()).as("a third round").isFalse();
+        update(1);
+        assertThat(db.folder.resolve(WAL)).isEmptyFile();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void secondViewKeepsItsRowsAndGetsItsOwnRound(boolean olderEndsFirst) throws Exception {
