@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +36,16 @@ final class PageFlusher implements AutoCloseable {
 
     private static final int AWAIT_SECONDS_MAX = 60;
 
+    /** Flushes can fill every gap between scheduled views, and SQLite needs a gap to reset the WAL. A backup has two views. */
+    private static final int LATE_VIEWS_MAX = 4;
+
     private final Path file;
     private final Writer writer;
     private final WriteAheadLog wal;
     private final Fsync fsync;
+
+    /** How many views in a row have begun on a large WAL and held pages back. */
+    private final AtomicLong lateViews = new AtomicLong();
 
     // Guarded by this.
     private @Nullable Database pin;
@@ -62,13 +69,20 @@ final class PageFlusher implements AutoCloseable {
     /** Opens a view for a scan or a copy. Closing it starts a flush if it has held pages back. */
     Database openView() throws SQLException {
         long commits = wal.commits();
-        boolean prolongsLargeWal = isPinned() && wal.isLarge();
+        boolean late = wal.isLarge();
+        if (!late) {
+            lateViews.set(0);
+        }
+        boolean prolongsLargeWal = late && isPinned();
         Database view = Database.view(file, writer.db.setup());
         wal.countCopies(1);
         view.closer = () -> {
             view.closer = () -> {};
             // A simulation does everything on its apply thread, and gets no second one.
-            if (wal.commits() == commits || wal.bytes() <= ORDINARY_BYTES || writer.isOnApplyThread()) {
+            if (wal.commits() == commits
+                    || wal.bytes() <= ORDINARY_BYTES
+                    || writer.isOnApplyThread()
+                    || (late && lateViews.incrementAndGet() > LATE_VIEWS_MAX)) {
                 release(view);
                 return;
             }

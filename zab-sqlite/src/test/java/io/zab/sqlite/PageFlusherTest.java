@@ -227,6 +227,31 @@ class PageFlusherTest {
         assertNextCommitResetsTheWal();
     }
 
+    @Test
+    void walIsResetAlthoughEachViewBeginsDuringTheFlushOfTheLast() throws Exception {
+        Call wal = reach(Phase.FIRST_WAL);
+        db.run("CREATE TABLE big AS SELECT zeroblob(60e6)");
+        db.commit();
+
+        for (int views = 1; views <= 5; views++) {
+            Database view = db.machine.opened().view();
+            wal.succeed();
+            syncs.next(PAGES).succeed();
+            wal.thread().join();
+            update(1);
+            Future<?> closing = beside(view::close);
+            if (views < 5) {
+                wal = syncs.next(WAL);
+            } else {
+                closing.get();
+            }
+        }
+
+        update(1);
+        assertThat(db.folder.resolve(WAL)).isEmptyFile();
+        assertThat(db.query(STATE)).isEqualTo(expected());
+    }
+
     @ParameterizedTest
     @EnumSource
     void powerLossKeepsEverySyncedCommit(Phase phase) throws Exception {
