@@ -62,6 +62,7 @@ class DocumentsTest {
             "JvmRecord",
             "JvmStatic",
             "UseSerialGC",
+            "AlwaysPreTouch",
             "AllIsAnswered",
             "AllIsApplied",
             "NoPeerIsLockedOut",
