@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -20,17 +21,19 @@ import java.util.stream.Stream;
  */
 final class DiscoveredAlerts {
     private final Coordination recipes;
+    private final Set<String> listedQueues;
     private final List<Meters> bindings;
     private final Map<AlertGauge, DiscoveredNames> series = new EnumMap<>(AlertGauge.class);
     private volatile Map<String, Backlog> backlogs = Map.of();
 
-    /** @param bindings a live view of the registries */
-    DiscoveredAlerts(Coordination recipes, List<Meters> bindings) {
+    /** The listed queues and the registries are live views. */
+    DiscoveredAlerts(Coordination recipes, Set<String> listedQueues, List<Meters> bindings) {
         this.recipes = recipes;
+        this.listedQueues = listedQueues;
         this.bindings = bindings;
     }
 
-    /** Binds the queues that have a problem, and then as many of {@code usual} as fit. */
+    /** Binds the queues that have a problem, the listed ones first, and then as many of {@code usual} as fit. */
     void updateQueues(List<Backlog> all, List<String> usual) {
         backlogs = all.stream().collect(Collectors.toMap(Backlog::queue, each -> each));
         for (AlertGauge gauge : List.of(AlertGauge.OLDEST_AGE, AlertGauge.FULL)) {
@@ -61,7 +64,9 @@ final class DiscoveredAlerts {
         // The order is stable, because an alert fires only if its series lasts.
         Stream<String> worstFirst = Stream.concat(
                         usual.stream(), problems.keySet().stream().sorted())
-                .sorted(Comparator.<String>comparingDouble(each -> problems.getOrDefault(each, 0.0))
+                .sorted(Comparator.<String, Boolean>comparing(
+                                each -> gauge.isOfQueue() && listedQueues.contains(each) && problems.containsKey(each))
+                        .thenComparingDouble(each -> problems.getOrDefault(each, 0.0))
                         .reversed());
         series.computeIfAbsent(gauge, this::newSeries).update(worstFirst, bindings);
     }

@@ -139,7 +139,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
         this.names.forEach(name -> queues.put(recipes.fullName(name), name));
         this.alerts = new AlertSeries(recipes, queues.keySet());
-        this.foundAlerts = new DiscoveredAlerts(recipes, bindings);
+        this.foundAlerts = new DiscoveredAlerts(recipes, queues.keySet(), bindings);
     }
 
     @Override

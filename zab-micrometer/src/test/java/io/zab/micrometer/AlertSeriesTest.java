@@ -16,6 +16,7 @@ import io.zab.recipes.queue.QueueStats;
 import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -191,7 +192,7 @@ class AlertSeriesTest {
 
     @Test
     void discoveryFindsAnOldMessageBehindAHundredLongerQueues() {
-        var alerts = new DiscoveredAlerts(zab, List.of(new Meters(registry, cluster.node(1))));
+        var alerts = new DiscoveredAlerts(zab, Set.of(), List.of(new Meters(registry, cluster.node(1))));
         long anHourAgo = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
 
         alerts.updateQueues(
@@ -203,6 +204,24 @@ class AlertSeriesTest {
                         .gauge()
                         .value())
                 .isGreaterThan(900);
+    }
+
+    @Test
+    void discoveryKeepsAListedStuckQueueBehindAHundredOlderOnes() {
+        var alerts = new DiscoveredAlerts(zab, Set.of("orders"), List.of(new Meters(registry, cluster.node(1))));
+        long anHourAgo = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+        List<Backlog> stuck = IntStream.rangeClosed(0, 100)
+                .mapToObj(i -> new Backlog(
+                        i == 0 ? "orders" : "old" + i, new QueueStats(0, 1, 0, 0, 0), anHourAgo - 60_000L * i, false))
+                .toList();
+
+        alerts.updateQueues(stuck, List.of("orders"));
+
+        assertThat(registry.get("zab.queue.oldest.age").gauges())
+                .hasSize(100)
+                .extracting(gauge -> gauge.getId().getTag("queue"))
+                .contains("orders", "old100")
+                .doesNotContain("old1");
     }
 
     @Test
