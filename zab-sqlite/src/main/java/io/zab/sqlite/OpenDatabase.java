@@ -37,6 +37,7 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
             Writer writer = new Writer(db);
             WriteAheadLog wal = new WriteAheadLog(db, folder, fsync);
             writer.beforeWrite = wal::beforeWrite;
+            writer.beforeCommand = wal::requireReadable;
             return new OpenDatabase(
                     folder, writer, new Readers(file, functions, wal), wal, new PageFlusher(file, writer, wal, fsync));
         } catch (Throwable t) {

@@ -34,8 +34,6 @@ final class PageFlusher implements AutoCloseable {
     /** Less than this is not worth another round. */
     private static final long REMAINDER_BYTES = 1 << 20;
 
-    private static final int AWAIT_SECONDS_MAX = 60;
-
     /** Flushes can fill every gap between scheduled views, and SQLite needs a gap to reset the WAL. A backup has two views. */
     private static final int LATE_VIEWS_MAX = 4;
 
@@ -68,12 +66,12 @@ final class PageFlusher implements AutoCloseable {
 
     /** Opens a view for a scan or a copy. Closing it starts a flush if it has held pages back. */
     Database openView() throws SQLException {
+        wal.requireReadable();
         long commits = wal.commits();
         boolean late = wal.isLarge();
         if (!late) {
             lateViews.set(0);
         }
-        boolean prolongsLargeWal = late && isPinned();
         Database view = Database.view(file, writer.db.setup());
         wal.countCopies(1);
         view.closer = () -> {
@@ -84,11 +82,8 @@ final class PageFlusher implements AutoCloseable {
                     || writer.isOnApplyThread()
                     || (late && lateViews.incrementAndGet() > LATE_VIEWS_MAX)) {
                 release(view);
-                return;
-            }
-            start(view);
-            if (prolongsLargeWal) {
-                awaitWhileWritesContinue();
+            } else {
+                start(view);
             }
         };
         return view;
@@ -129,7 +124,9 @@ final class PageFlusher implements AutoCloseable {
             if (t instanceof IOException || Failures.has(t, SQLiteErrorCode.SQLITE_IOERR_FSYNC)) {
                 wal.onFailedSync(t);
                 LOG.error(
-                        "Cannot sync {} or its WAL, so the next commit stops this node. Check the data disk", file, t);
+                        "Cannot sync {} or its WAL, so queries fail, and the next command stops this node. Check the data disk",
+                        file,
+                        t);
             } else {
                 warnOfDelay(t); // SQLite repeats a copy that has failed, for example on a full disk.
             }
@@ -206,17 +203,6 @@ final class PageFlusher implements AutoCloseable {
 
     synchronized boolean isPinned() {
         return pin != null;
-    }
-
-    /** Slows a caller whose views follow each other so closely that their flushes would leave no moment to reset the WAL. */
-    private void awaitWhileWritesContinue() {
-        long seen = -1;
-        for (int i = 0; i < AWAIT_SECONDS_MAX && seen != wal.commits(); i++) {
-            seen = wal.commits();
-            if (endsWithinASecond()) {
-                return;
-            }
-        }
     }
 
     private boolean endsWithinASecond() {

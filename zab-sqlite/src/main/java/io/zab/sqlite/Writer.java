@@ -22,10 +22,18 @@ final class Writer implements AutoCloseable {
         T run(CommandRun command) throws SQLException;
     }
 
+    interface Check {
+        void run() throws SQLException;
+    }
+
     private record Applied(Transaction transaction, int script, Rules rules, Work<?> work) {}
 
     final Database db;
     Runnable beforeWrite = () -> {};
+
+    /** Its failure stops the node, and does not reject the command. */
+    Check beforeCommand = () -> {};
+
     private final WriterHealth health = new WriterHealth();
     private final LogFunctions functions;
     private final DeferredKeys deferredKeys;
@@ -165,6 +173,7 @@ final class Writer implements AutoCloseable {
     }
 
     private void begin(Transaction transaction, int script) throws SQLException {
+        beforeCommand.run();
         if (!inTransaction) {
             applyThread = Thread.currentThread();
             beforeWrite.run();

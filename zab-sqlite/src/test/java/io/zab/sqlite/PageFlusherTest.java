@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.sqlite.ProgressHandler;
 
 /** The test's thread is the apply thread. Each row fills a page. */
 @Timeout(120)
@@ -212,17 +213,21 @@ class PageFlusherTest {
     }
 
     @Test
-    void viewThatProlongsALargeWalWaitsForTheFlushUntilTheWritesStop() throws Exception {
+    void viewOfALargeWalClosesWithoutWaitingForTheFlush() throws Exception {
         reach(Phase.FIRST_WAL);
         db.run("CREATE TABLE big AS SELECT zeroblob(60e6)");
         db.commit();
         Database view = db.machine.opened().view();
         update(1);
 
-        long began = System.nanoTime();
-        beside(view::close).get();
+        Future<?> closing = beside(view::close);
+        await(() -> {
+            update(1);
+            return closing.isDone();
+        });
 
-        assertThat(System.nanoTime() - began).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(900));
+        closing.get();
+        assertThat(isPinned()).isTrue();
         syncs.resumeAll();
         assertNextCommitResetsTheWal();
     }
@@ -285,6 +290,47 @@ class PageFlusherTest {
         db.close();
         Files.write(db.folder.resolve(PAGES), original);
         assertRestartHasAllUpdates();
+    }
+
+    /** SQLite now reads the copied pages from the database, where the system may have dropped them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"query", "command", "export", "scan", "check", "copy"})
+    void nothingReadsThePagesAfterTheirSyncHasFailed(String kind) throws Exception {
+        Call pages = reach(Phase.FIRST_PAGES);
+        db.run(STATE); // A later command finds the transaction open.
+        pages.fail();
+        pages.thread().join();
+
+        assertThatThrownBy(() -> {
+                    switch (kind) {
+                        case "query" ->
+                            others.submit(() -> Sqlite.read(db.machine, sql -> SqlMachine.execute(sql, STATE)))
+                                    .get();
+                        case "command" -> db.run(STATE);
+                        case "export" -> db.machine.opened().export(root.resolve("export.db"), () -> false);
+                        default -> write(view(kind)).get();
+                    }
+                })
+                .hasRootCauseMessage("Input/output error");
+    }
+
+    @Test
+    void migrationUsesTheWritersConnectionOnlyWhileAFlushCannot() throws Exception {
+        try (var upgraded = new DrivenDatabase(root, "CREATE TABLE a (v)", "CREATE TABLE b (v)")) {
+            OpenDatabase open = upgraded.machine.opened();
+            List<Boolean> excluded = new ArrayList<>();
+            ProgressHandler.setHandler(open.writer().db.connection, 1, new ProgressHandler() {
+                @Override
+                protected int progress() {
+                    excluded.add(open.wal().isWriting());
+                    return 0;
+                }
+            });
+
+            upgraded.migrate(2);
+
+            assertThat(excluded).containsOnly(true);
+        }
     }
 
     @Test
