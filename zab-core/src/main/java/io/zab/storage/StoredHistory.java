@@ -134,8 +134,9 @@ public final class StoredHistory implements AutoCloseable {
         }
         IntactPrefix older = new IntactPrefix(disk, from);
         if (older.last().isBefore(to)) {
-            throw new DataDirectoryException(disk.describe() + " no longer holds the log up to " + to
-                    + ", because a snapshot has replaced it. It can be salvaged up to "
+            throw new DataDirectoryException(disk.describe() + " no longer holds the whole log up to " + to
+                    + ", because a snapshot has replaced it. A remaining segment may still contain that record."
+                    + " The directory can be salvaged up to "
                     + (older.isFormed() ? older.last() + ", or up to " : "") + snapshot.zxid()
                     + " or later. Otherwise use another node's directory, or a backup");
         }

@@ -4,6 +4,7 @@ import static io.zab.runtime.BackupNodes.NOW;
 import static io.zab.runtime.BackupNodes.ONE;
 import static io.zab.runtime.BackupNodes.THREE;
 import static io.zab.runtime.BackupNodes.contents;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -128,6 +129,21 @@ class PartialSalvageTest extends BackupFixture {
         assertThatThrownBy(() -> Backups.planSalvage(data(), first)).hasMessageContaining("no longer holds");
         assertThatThrownBy(() -> Backups.readRecord(data(), first)).hasMessageContaining("no longer holds");
         assertThatThrownBy(() -> Backups.planSalvage(data(), Zxid.of(99, 1))).hasMessageContaining("no record 99:1");
+    }
+
+    @Test
+    void namesTheCorruptionThatHidesARecord() throws IOException {
+        Running node = nodes.start("1", 1, ONE);
+        node.write("first");
+        Zxid second = node.write("second");
+        node.write("third");
+        node.node().close();
+        Path segment = data().resolve("log/0000000000000000-1.log");
+        Files.writeString(segment, Files.readString(segment, ISO_8859_1).replace("second", "sekond"), ISO_8859_1);
+
+        assertThatThrownBy(() -> Backups.readRecord(data(), second))
+                .hasMessageContaining("0-1.log")
+                .hasMessageNotContaining("Check the zxid");
     }
 
     @Test

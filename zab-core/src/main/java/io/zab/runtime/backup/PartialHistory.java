@@ -65,8 +65,12 @@ final class PartialHistory {
                 (mount, transaction) -> reader.accept(new StoredTransaction(mount, transaction)),
                 place -> {});
         if (applier.applied().isBefore(end)) {
+            List<String> corruption = history.plan().corruption();
+            String advice = corruption.isEmpty()
+                    ? "Check the zxid, or use another node's directory"
+                    : "Corruption may hide it: " + corruption.get(0) + ". Use another node's directory";
             throw new ZabException("The log has no record " + end + ". The last one before it is " + applier.applied()
-                    + ". Check the zxid, or use another node's directory");
+                    + ". " + advice);
         }
         return applier;
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine;
 @CommandLine.Command(
         name = "record",
         description = "List the transactions of a stopped node's log, or show one, without changing the directory."
-                + " Mount 0 is the application's state machine or the key-value store.")
+                + " Mount 0 is an untyped state machine or the key-value store.")
 final class RecordCommand extends Command {
     @CommandLine.Parameters(
             paramLabel = "ZXID",
