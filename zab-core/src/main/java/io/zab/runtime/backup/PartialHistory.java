@@ -68,7 +68,8 @@ final class PartialHistory {
             List<String> corruption = history.plan().corruption();
             String advice = corruption.isEmpty()
                     ? "Check the zxid, or use another node's directory"
-                    : "Corruption may hide it: " + corruption.get(0) + ". Use another node's directory";
+                    : "Corruption may hide it: " + corruption.get(0)
+                            + ". If the zxid is correct, use another node's directory";
             throw new ZabException("The log has no record " + end + ". The last one before it is " + applier.applied()
                     + ". " + advice);
         }

@@ -95,7 +95,7 @@ public final class NewFile implements AutoCloseable {
     }
 
     private static ZabException exists(Path target) {
-        return new ZabException(target + " already exists, and zab never replaces a file. Choose a new name");
+        return new ZabException(target + " already exists, and zab does not overwrite it. Choose a new name");
     }
 
     public Path directory() {

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 public abstract class Command implements Callable<Integer> {
     @CommandLine.Option(
             names = "--json",
-            description = "Print machine-readable results: the last line of stdout is one JSON object.")
+            description = "Print machine-readable results: the last line of stdout, if any, is one JSON object.")
     protected boolean json;
 
     @CommandLine.Option(
