@@ -64,7 +64,7 @@ final class PageFlusher implements AutoCloseable {
         this.fsync = fsync;
     }
 
-    /** Opens a view for a scan or a copy. Closing it starts a flush if it has held pages back. */
+    /** Opens a view for a scan or a copy. Closing it starts a flush if it has held pages back, and fails if an fsync has failed. */
     Database openView() throws SQLException {
         wal.requireReadable();
         long commits = wal.commits();
@@ -85,6 +85,7 @@ final class PageFlusher implements AutoCloseable {
             } else {
                 start(view);
             }
+            wal.requireReadable(); // The view may have read the pages of an fsync that has failed since it began.
         };
         return view;
     }

@@ -314,6 +314,17 @@ class PageFlusherTest {
                 .hasRootCauseMessage("Input/output error");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"scan", "check", "copy"})
+    void viewThatIsOpenWhenASyncFailsFailsToo(String kind) throws Exception {
+        Call pages = reach(Phase.FIRST_PAGES);
+        Snapshot view = view(kind);
+        pages.fail();
+        pages.thread().join();
+
+        assertThatThrownBy(write(view)::get).hasRootCauseMessage("Input/output error");
+    }
+
     @Test
     void migrationUsesTheWritersConnectionOnlyWhileAFlushCannot() throws Exception {
         try (var upgraded = new DrivenDatabase(root, "CREATE TABLE a (v)", "CREATE TABLE b (v)")) {
