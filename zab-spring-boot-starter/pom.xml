@@ -16,7 +16,7 @@
   <properties>
     <!-- The starter is compiled for the oldest version of each generation. ConsumerProjectTest runs applications on all three. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.0.11</spring-boot-4.version>
+    <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <spring-boot.newest.version>4.2.1</spring-boot.newest.version>
     <!-- The versions that Spring Boot 3.5 manages. -->
     <spring-integration.version>6.5.10</spring-integration.version>
