@@ -113,7 +113,7 @@ class ConsumerProjectTest {
         Path target = project.target("replicated-state");
         assertThat(target.resolve("surefire-reports/example.cache.CacheTest.txt"))
                 .content()
-                .contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
+                .contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
         assertThat(ConsumerProject.list(target.resolve("dependency")))
                 .map(jar -> jar.getFileName().toString())
                 .allMatch(jar -> jar.matches("(zab-core|zab-transport-netty|netty|protobuf-java|slf4j|jspecify)-.*"));
