@@ -270,4 +270,18 @@ public sealed interface Message {
      * @param id the last request that this reply answers, or the heartbeat's sequence number
      */
     record ReadIndexReply(long session, long epoch, long id, Zxid point) implements Urgent, InSession {}
+
+    // ---- Link quality: any voter to any voter
+
+    /**
+     * A {@link LinkPing} that also detects lossy and slow links (rule L13). It replaces that message only on a link whose
+     * endpoints both {@linkplain io.zab.transport.Endpoint#carriesTimedPings carry it}.
+     *
+     * @param heard as in {@link LinkPing}
+     * @param sentNanos the sender's monotonic clock, whose origin is arbitrary
+     * @param sawLate whether a ping of the receiver has arrived late since the sender's previous ping
+     * @param clean the voters to which the sender has clean links; empty while the sender does not offer to lead
+     */
+    record TimedPing(SortedSet<PeerId> heard, long sentNanos, boolean sawLate, SortedSet<PeerId> clean)
+            implements Urgent {}
 }

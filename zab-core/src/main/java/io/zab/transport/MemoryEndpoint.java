@@ -63,6 +63,11 @@ final class MemoryEndpoint implements Endpoint {
     }
 
     @Override
+    public boolean carriesTimedPings() {
+        return true;
+    }
+
+    @Override
     public void disconnect(PeerId other, long link, String reason) {
         network.disconnect(this, other, link, reason);
     }

@@ -295,7 +295,11 @@ public final class Peer {
         }
         current.onHeard(context.protocolNanos());
         if (message instanceof Message.LinkPing ping) {
-            current.onPing(ping);
+            current.onPing(ping.heard());
+            return;
+        }
+        if (message instanceof Message.TimedPing ping) {
+            current.onPing(ping.heard());
             return;
         }
         if (message instanceof Message.Notify notify) {

@@ -66,8 +66,8 @@ public final class Links {
             lastHeard = now;
         }
 
-        public void onPing(Message.LinkPing ping) {
-            heardByRemote = ping.heard();
+        public void onPing(SortedSet<PeerId> heard) {
+            heardByRemote = heard;
         }
 
         public void onNotify(Message.Notify notify) {

@@ -107,6 +107,7 @@ class AnythingFromOutsideTest {
         return List.of(
                 peer.notify(3, PeerState.LOOKING, "2:3", 3, null, 0),
                 new Message.LinkPing(HEARD),
+                new Message.TimedPing(HEARD, 0, true, HEARD),
                 new Message.Forgotten(Sighting.none(PeerId.of(2), OnePeer.storage(2)), "why"),
                 new Message.FollowerInfo(session, Promise.NONE, CLUSTER_ID),
                 new Message.NewEpoch(session, epoch),
@@ -146,12 +147,13 @@ class AnythingFromOutsideTest {
 
     /** The messages that each stage handles. All others must be dropped with a reason. */
     private static final Map<String, List<String>> TAKEN = Map.of(
-            "looking", List.of("Notify", "LinkPing", "Forgotten"),
-            "following, no epoch yet", List.of("Notify", "LinkPing", "Forgotten", "NewEpoch", "Reject"),
+            "looking", List.of("Notify", "LinkPing", "TimedPing", "Forgotten"),
+            "following, no epoch yet", List.of("Notify", "LinkPing", "TimedPing", "Forgotten", "NewEpoch", "Reject"),
             "following, promised",
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "Reject",
                             "Pull",
@@ -165,6 +167,7 @@ class AnythingFromOutsideTest {
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "Reject",
                             "Pull",
@@ -175,11 +178,12 @@ class AnythingFromOutsideTest {
                             "HandOver",
                             "Ack",
                             "ReadIndexReply"),
-            "leading, no epoch yet", List.of("Notify", "LinkPing", "Forgotten", "FollowerInfo"),
+            "leading, no epoch yet", List.of("Notify", "LinkPing", "TimedPing", "Forgotten", "FollowerInfo"),
             "leading, discovery",
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "FollowerInfo",
                             "AckEpoch",
@@ -191,6 +195,7 @@ class AnythingFromOutsideTest {
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "FollowerInfo",
                             "Reject",
@@ -204,6 +209,7 @@ class AnythingFromOutsideTest {
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "FollowerInfo",
                             "Reject",
@@ -214,6 +220,7 @@ class AnythingFromOutsideTest {
                     List.of(
                             "Notify",
                             "LinkPing",
+                            "TimedPing",
                             "Forgotten",
                             "FollowerInfo",
                             "Reject",
@@ -223,7 +230,7 @@ class AnythingFromOutsideTest {
                             "Forward",
                             "ReadIndex",
                             "ReadIndexReply"),
-            "stopped", List.of("LinkPing", "Forgotten"));
+            "stopped", List.of("LinkPing", "TimedPing", "Forgotten"));
 
     @ParameterizedTest
     @MethodSource("stages")
@@ -463,7 +470,10 @@ class AnythingFromOutsideTest {
                             PeerId.of(from),
                             epoch,
                             new Place(zxid(), 0));
-                case 1 -> new Message.LinkPing(random.nextInt(5) == 0 ? new TreeSet<>() : HEARD);
+                case 1 ->
+                    random.nextBoolean()
+                            ? new Message.LinkPing(random.nextInt(5) == 0 ? new TreeSet<>() : HEARD)
+                            : new Message.TimedPing(HEARD, random.nextLong(), random.nextBoolean(), HEARD);
                 case 2 ->
                     new Message.FollowerInfo(
                             from,

@@ -67,6 +67,11 @@ class TransportPageTest {
         }
 
         @Override
+        public boolean carriesTimedPings() {
+            return inner.carriesTimedPings();
+        }
+
+        @Override
         public boolean runOnSender(Runnable task) {
             return inner.runOnSender(task);
         }

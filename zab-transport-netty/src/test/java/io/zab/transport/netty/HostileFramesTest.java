@@ -106,6 +106,8 @@ class HostileFramesTest {
         assertRefused(frame().setLinkPing(Wire.LinkPing.newBuilder().addHeard(0)), "Peer id 0");
         assertRefused(frame().setLinkPing(Wire.LinkPing.newBuilder().addHeard(70_000)), "70000");
         assertRefused(frame().setLinkPing(Wire.LinkPing.newBuilder().addHeard(1).addHeard(1)), "twice");
+        assertRefused(
+                frame().setLinkPing(Wire.LinkPing.newBuilder().setSentNanos(1).addClean(0)), "Peer id 0");
         assertRefused(frame().setNotify(Wire.Notify.newBuilder().setOwn(credentials(2))), "state");
         assertRefused(
                 frame().setNotify(Wire.Notify.newBuilder().setStateValue(99).setOwn(credentials(2))), "state");

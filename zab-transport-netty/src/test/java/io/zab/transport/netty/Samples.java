@@ -54,6 +54,8 @@ public final class Samples {
                 PeerState.LOOKING, new Credentials(Zxid.NONE, 0, SENDER), null, false, peers(), null, 0, Place.NONE));
         all.add(new Message.LinkPing(peers(1, 2, 3)));
         all.add(new Message.LinkPing(peers()));
+        all.add(new Message.TimedPing(peers(1, 2, 3), Long.MIN_VALUE + 7, true, peers(1, PeerId.MAX)));
+        all.add(new Message.TimedPing(peers(), 0, false, peers()));
         all.add(new Message.Forgotten(sightings().get(0), "it was put back"));
         all.add(new Message.FollowerInfo(1, new Promise(EPOCH, PeerId.of(1)), new FormationId(uuid(1))));
         all.add(new Message.FollowerInfo(Long.MAX_VALUE, Promise.NONE, LAST, null, true));

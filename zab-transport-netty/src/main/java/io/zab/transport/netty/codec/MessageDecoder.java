@@ -49,7 +49,7 @@ public final class MessageDecoder {
             case HAND_OVER -> handOver(frame.getHandOver());
             case READ_INDEX -> readIndex(frame.getReadIndex());
             case READ_INDEX_REPLY -> readIndexReply(frame.getReadIndexReply());
-            case LINK_PING -> new Message.LinkPing(peers(frame.getLinkPing().getHeardList()));
+            case LINK_PING -> ping(frame.getLinkPing());
             case NOTIFY -> notify(from, frame.getNotify());
             case FORGOTTEN -> forgotten(frame.getForgotten());
             case FOLLOWER_INFO -> followerInfo(frame.getFollowerInfo());
@@ -117,6 +117,13 @@ public final class MessageDecoder {
             case LEADING_ESTABLISHED -> PeerState.LEADING_ESTABLISHED;
             case UNKNOWN, UNRECOGNIZED -> throw new MalformedFrameException("A Notify has an unknown peer state");
         };
+    }
+
+    private static Message ping(Wire.LinkPing m) throws MalformedFrameException {
+        return m.hasSentNanos()
+                ? new Message.TimedPing(
+                        peers(m.getHeardList()), m.getSentNanos(), m.getSawLate(), peers(m.getCleanList()))
+                : new Message.LinkPing(peers(m.getHeardList()));
     }
 
     // ---- Discovery

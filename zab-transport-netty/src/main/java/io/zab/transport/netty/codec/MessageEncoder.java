@@ -36,6 +36,8 @@ public final class MessageEncoder {
             return readIndex(m);
         } else if (message instanceof Message.ReadIndexReply m) {
             return readIndexReply(m);
+        } else if (message instanceof Message.TimedPing m) {
+            return timedPing(m);
         } else if (message instanceof Message.LinkPing m) {
             return linkPing(m);
         } else if (message instanceof Message.SnapshotChunk m) {
@@ -96,6 +98,14 @@ public final class MessageEncoder {
 
     private static Encoded linkPing(Message.LinkPing m) {
         return Encoded.of(frame().setLinkPing(Wire.LinkPing.newBuilder().addAllHeard(numbers(m.heard()))));
+    }
+
+    private static Encoded timedPing(Message.TimedPing m) {
+        return Encoded.of(frame().setLinkPing(Wire.LinkPing.newBuilder()
+                .addAllHeard(numbers(m.heard()))
+                .setSentNanos(m.sentNanos())
+                .setSawLate(m.sawLate())
+                .addAllClean(numbers(m.clean()))));
     }
 
     // ---- Discovery
