@@ -108,7 +108,10 @@ final class GroupCommit {
         return inFlight > 0 ? Mark.GROUP_AWAITS_COMMIT : Mark.GROUP_AWAITS_CALLERS;
     }
 
-    /** Returns how much longer the {@code waiting} requests may wait, or 0 if the leader must propose them now. */
+    /**
+     * Returns how much longer the {@code waiting} requests may wait, or 0 if the leader must propose them now. If that
+     * ends a wait for callers, the wait is {@linkplain #scoreWait scored}.
+     */
     long delayNanos(long now, int waiting) {
         paused &= now - pausedUntil < 0;
         int requestsMin = isDiskSlow() ? SLOW_DISK_REQUESTS_MIN : REQUESTS_MIN;
@@ -126,7 +129,14 @@ final class GroupCommit {
         if (waiting < expected && left > 0) {
             return left;
         }
-        score = waiting >= expected - expected / 8 ? Math.max(0, score - 1) : score + 2;
+        scoreWait(now, waiting);
+        return 0;
+    }
+
+    /** A wait succeeds if seven eighths of the expected callers arrive. Repeated failures pause the waiting. */
+    private void scoreWait(long now, int arrived) {
+        boolean succeeded = arrived >= expected - expected / 8;
+        score = succeeded ? Math.max(0, score - 1) : score + 2;
         if (score >= SCORE_MAX) {
             score = SCORE_MAX / 2;
             pause(now, backOffNanos);
@@ -135,7 +145,6 @@ final class GroupCommit {
         } else if (score == 0) {
             backOffNanos = PAUSE_NANOS;
         }
-        return 0;
     }
 
     private void pause(long now, long nanos) {

@@ -15,6 +15,11 @@ import java.util.function.Supplier;
  *
  * <p>A voter takes its last turn before the interval ends. That keeps it at least one step from its neighbours. To widen
  * that gap, it takes the turn before instead, until the voters are spread over the whole interval by their ranks.
+ *
+ * <p>For example, an interval of 100,000 records has a step of 8,192. Three voters take their first snapshots at the
+ * counters 98,304, 81,920 and 90,112. The first voter is already at its ideal position, and continues every 98,304
+ * records. The second takes the earlier turn twice, at 155,648 and 229,376, and then follows the first by a third of
+ * that distance.
  */
 public final class SnapshotTurns {
     /** The share of the interval before which no turn is taken. */
@@ -60,7 +65,19 @@ public final class SnapshotTurns {
         }
         long turnsLeft = (interval - passed + last - turn) / cycle;
         long ideal = period * rank / voters.size();
-        boolean nextIsNearestToIdeal = Math.floorMod(turn + cycle - ideal + cycle / 2, period) < cycle;
-        return turnsLeft == 0 || (turnsLeft == 1 && !nextIsNearestToIdeal);
+        return turnsLeft == 0 || (turnsLeft == 1 && !isAtIdealPosition(turn + cycle, ideal, cycle, period));
+    }
+
+    /**
+     * Returns whether no other turn of this voter is nearer to its ideal position in the period. A voter that takes its
+     * last turn keeps its position, and one that takes the turn before moves back by one cycle. So it does the latter
+     * until its last turn passes this test.
+     *
+     * @param ideal the offset in the period that spreads the voters evenly
+     * @param cycle the records between two turns of one voter
+     * @param period the interval, rounded down to whole cycles
+     */
+    private static boolean isAtIdealPosition(long turn, long ideal, long cycle, long period) {
+        return Math.floorMod(turn - ideal + cycle / 2, period) < cycle;
     }
 }

@@ -117,6 +117,18 @@ class SnapshotTurnsTest {
     }
 
     @Test
+    void votersTakeTheTurnsOfTheJavadocsExample() {
+        start("1 2 3");
+        write(330_000);
+
+        // A snapshot follows the batch that holds its turn.
+        assertThat(nodes)
+                .map(node -> node.positions.stream().map(at -> at - at % 8_192).toList())
+                .startsWith(List.of(98_304L, 196_608L, 294_912L), List.of(81_920L, 155_648L, 229_376L, 327_680L));
+        assertThat(nodes.get(2).positions.get(0)).isBetween(90_112L, 90_212L);
+    }
+
+    @Test
     void twoOfFourVotersShareTheirTurnsButStillSeparate() {
         start("1 2 3 4");
         write(8 * EVERY);
