@@ -32,8 +32,8 @@ class SecondCommandTest {
     void tutorialGainsACommandUnderWrites() throws Exception {
         rollOut(
                 new Release(Seats::newMount, Seats.Book::new),
-                new Release(CancelSeats::newMount, CancelSeats.Book::new),
-                new CancelSeats.Cancel("A0"));
+                new Release(AddCommandPageTest.Seats::newMount, AddCommandPageTest.Seats.Book::new),
+                new AddCommandPageTest.Seats.Cancel("A0"));
     }
 
     @Test
@@ -51,7 +51,7 @@ class SecondCommandTest {
         assertThatThrownBy(() -> Layouts.assertCompatible(Codec.records(UntaggedSeats.Book.class), file))
                 .hasMessageContaining("has been written");
 
-        assertThatThrownBy(() -> Layouts.assertCompatible(Codec.records(CancelSeats.Command.class), file))
+        assertThatThrownBy(() -> Layouts.assertCompatible(Codec.records(AddCommandPageTest.Seats.Command.class), file))
                 .hasMessageContainingAll("Restore the record Book", "@Since(2) Optional<Command> other");
 
         Layouts.assertCompatible(Codec.records(UntaggedCancelSeats.Book.class), file);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the page shows Unix commands")
 class ErasePageTest {
-    private static final String PAGE = "reference/memory.md";
+    private static final String PAGE = "operate/erase.md";
     private static final String SECRET = "ada@example.com";
     private static final String SEARCH = "grep -RlF " + SECRET + " /var/lib/zab/data";
 

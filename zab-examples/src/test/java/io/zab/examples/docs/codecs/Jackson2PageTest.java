@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The examples for Jackson 2 in docs/develop/change-a-state-machine.md. */
+/** The examples for Jackson 2 in docs/reference/codecs.md. */
 class Jackson2PageTest extends JacksonValues {
     ObjectMapper json = JsonMapper.builder()
             .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))

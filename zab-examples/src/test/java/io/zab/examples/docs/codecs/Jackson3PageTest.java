@@ -23,7 +23,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
-/** The examples for Jackson 3 in docs/develop/change-a-state-machine.md. */
+/** The examples for Jackson 3 in docs/reference/codecs.md. */
 class Jackson3PageTest extends JacksonValues {
     ObjectMapper json = JsonMapper.builder()
             .changeDefaultPropertyInclusion(old -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))

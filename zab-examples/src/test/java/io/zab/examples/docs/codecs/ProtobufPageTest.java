@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The examples for protobuf in docs/develop/change-a-state-machine.md. */
+/** The examples for protobuf in docs/reference/codecs.md. */
 class ProtobufPageTest {
     Codec<Order> codec = Codec.of(order -> knownBytes(order), Order::parseFrom, order -> order.hasCoupon() ? 2 : 1);
 

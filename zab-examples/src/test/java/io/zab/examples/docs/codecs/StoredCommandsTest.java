@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The reader of stored commands in docs/develop/change-a-state-machine.md. */
+/** The reader of stored commands in docs/reference/codecs.md. */
 class StoredCommandsTest {
     @TempDir
     Path folder;
