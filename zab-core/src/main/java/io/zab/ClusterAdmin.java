@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,17 @@ public interface ClusterAdmin {
      */
     default @Nullable String fullCopyProblem() {
         return null;
+    }
+
+    /**
+     * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
+     * heartbeat intervals, or has been cut while other nodes heard its other end. A voter that is down has no poor link, and
+     * the links of observers are not measured.
+     *
+     * @see NodeStatus.Peer#error()
+     */
+    default Set<PeerId> poorLinks() {
+        return Set.of();
     }
 
     /**

@@ -156,7 +156,10 @@ public record NodeStatus(
             return counts;
         }
 
-        /** Returns why the other node is unreachable, or was rejected and not accepted since; otherwise null. */
+        /**
+         * Returns why the other node is unreachable, or was rejected and not accepted since, or that the link to it is
+         * {@linkplain ClusterAdmin#poorLinks poor}; otherwise null.
+         */
         public @Nullable String error() {
             return trouble;
         }

@@ -70,6 +70,11 @@ final class NodeAdmin implements ClusterAdmin {
     }
 
     @Override
+    public Set<PeerId> poorLinks() {
+        return board.poorLinks();
+    }
+
+    @Override
     public @Nullable String clusterId() {
         PeerStatus status = board.peer();
         return status.bootstrapped() ? String.valueOf(status.clusterId()) : null;

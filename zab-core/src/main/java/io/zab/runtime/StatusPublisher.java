@@ -11,6 +11,7 @@ import io.zab.runtime.apply.StallChecks;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.status.NodeScope;
+import io.zab.runtime.status.PoorLinkLog;
 import io.zab.runtime.status.ProgressLog;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,7 @@ final class StatusPublisher {
     private final Callbacks callbacks;
     private final MountEvents mountEvents;
     private final ProgressLog progressLog;
+    private final PoorLinkLog poorLinkLog;
 
     private PeerStatus withoutStanding;
     private Set<PeerId> reportedVoters = Set.of();
@@ -61,6 +63,7 @@ final class StatusPublisher {
         this.onStatus = onStatus;
         this.callbacks = callbacks;
         this.mountEvents = mountEvents;
+        this.poorLinkLog = new PoorLinkLog(scope.log());
         this.progressLog = new ProgressLog(
                 () -> String.valueOf(scope.board().notReadyReason()), peer::describeTransfers, scope.log()::info);
     }
@@ -131,6 +134,8 @@ final class StatusPublisher {
                 status.role() == Role.LEADING && !status.members().observers().isEmpty();
         scope.board().publishObservers(observed ? peer.observers() : List.of(), now);
         scope.board().publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
+        scope.board().publishPoorLinks(peer.poorLinks());
+        poorLinkLog.update(peer.poorLinks(), now);
         withoutStanding = status;
         publishAndNotify(withStanding(status), now);
         progressLog.update(scope.board().peer().ready(), unreadyNanos, now);

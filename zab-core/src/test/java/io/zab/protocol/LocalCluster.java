@@ -19,11 +19,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntBinaryOperator;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -45,12 +49,32 @@ public final class LocalCluster {
     /** True: messages are lost, but the links stay up. */
     public boolean silent;
 
+    /** The delay of the next message from one node to another. Later messages wait behind it, as in TCP. Null for none. */
+    public @Nullable IntBinaryOperator delayMillis;
+
+    /** The nodes that get no rounds. Their messages wait if {@link #delayMillis} is set. */
+    public IntPredicate paused = id -> false;
+
+    /** Whether a node's transport carries timed pings. */
+    private final IntPredicate timesPings;
+
+    private record Delayed(long due, Runnable delivery) {}
+
+    private final Map<List<PeerId>, ArrayDeque<Delayed>> delayed = new LinkedHashMap<>();
+    private final DriverSettings driver;
+
     public LocalCluster(int size) {
         this(size, 1);
     }
 
     /** Starts founders 1 to {@code size} at this feature level. */
     public LocalCluster(int size, int level) {
+        this(size, level, DriverSettings.NONE, id -> false);
+    }
+
+    public LocalCluster(int size, int level, DriverSettings driver, IntPredicate timesPings) {
+        this.driver = driver;
+        this.timesPings = timesPings;
         SortedSet<PeerId> founders =
                 TestChange.ids(IntStream.rangeClosed(1, size).toArray());
         founders.forEach(id -> start(id.value(), level, founders, new LocalDisk(OnePeer.storage(id.value()))));
@@ -144,12 +168,23 @@ public final class LocalCluster {
 
     private void round() {
         now += roundMillis * MS;
-        nodes.values().forEach(node -> node.peer.tick(now, now / MS));
+        List<Node> running = nodes.values().stream()
+                .filter(node -> !paused.test(node.id.value()))
+                .toList();
+        running.forEach(node -> node.peer.tick(now + node.clockOffset, now / MS));
         for (int i = network.size(); i > 0; i--) {
             network.removeFirst().run();
         }
-        nodes.values().forEach(Node::work);
-        nodes.values().forEach(node -> node.peer.endOfInput());
+        for (var lane : List.copyOf(delayed.entrySet())) {
+            ArrayDeque<Delayed> queue = lane.getValue();
+            while (!queue.isEmpty()
+                    && queue.getFirst().due() <= now
+                    && !paused.test(lane.getKey().get(1).value())) {
+                queue.removeFirst().delivery().run();
+            }
+        }
+        running.forEach(Node::work);
+        running.forEach(node -> node.peer.endOfInput());
     }
 
     public @Nullable Node leader() {
@@ -209,6 +244,8 @@ public final class LocalCluster {
 
         public int periodicMessages;
         public boolean diskPaused;
+        public long clockOffset;
+        public final List<String> details = new ArrayList<>();
         /** The duration of each fsync. It covers the operations that were submitted before it began. */
         public IntSupplier fsyncMillis = () -> 0;
 
@@ -218,13 +255,16 @@ public final class LocalCluster {
             this.disk = disk;
             Recovered recovered = disk.recover();
             this.opening = Opening.of(recovered, settings.boot());
-            peer = new Peer(settings, DriverSettings.NONE, recovered, this, new SplittableRandom(id.value()));
+            peer = new Peer(settings, driver, recovered, this, new SplittableRandom(id.value()));
             applier = new Applier(id, settings.boot(), null);
         }
 
         private void linkUp(Node other, long link) {
             int level = Math.min(settings.level(), other.settings.level());
             peer.linkUp(other.id, link, other.opening, level, other.settings.voters());
+            if (timesPings.test(id.value()) && timesPings.test(other.id.value())) {
+                peer.allowTimedPings(other.id, link);
+            }
         }
 
         /** Requests a voter change with a deadline of three seconds. */
@@ -262,11 +302,18 @@ public final class LocalCluster {
             if (message instanceof Message.Heartbeat || message instanceof Message.LinkPing) {
                 periodicMessages++;
             }
-            network.addLast(() -> {
+            Runnable delivery = () -> {
                 if (!silent && Long.valueOf(link).equals(linked.get(to))) {
                     nodes.get(to).peer.message(id, link, message);
                 }
-            });
+            };
+            if (delayMillis != null) {
+                long due = now + Math.max(1, delayMillis.applyAsInt(id.value(), to.value())) * MS;
+                delayed.computeIfAbsent(List.of(id, to), unused -> new ArrayDeque<>())
+                        .addLast(new Delayed(due, delivery));
+            } else {
+                network.addLast(delivery);
+            }
         }
 
         @Override
@@ -349,6 +396,7 @@ public final class LocalCluster {
         public void roleChanged(
                 Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
             reasons.add(reason);
+            details.add(detail);
         }
 
         @Override

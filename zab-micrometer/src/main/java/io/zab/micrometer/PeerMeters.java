@@ -3,6 +3,7 @@ package io.zab.micrometer;
 import static io.zab.micrometer.ZabMetrics.bit;
 import static io.zab.micrometer.ZabMetrics.recordsBetween;
 
+import io.zab.ClusterAdmin;
 import io.zab.MetricsListener;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
@@ -59,8 +60,17 @@ final class PeerMeters implements MetricsListener {
                         .map(peer -> (double) bit(peer.connected()))
                         .orElse(Double.NaN));
         group.gauge(
+                "zab.peer.link.poor",
+                "1 if the link to the peer loses or delays packets, or is cut while the peer runs, otherwise 0",
+                () -> bit(hasPoorLink(id)));
+        group.gauge(
                 "zab.follower.lag", "On the leader, committed records that the follower has not stored", () -> lag(id));
         return group;
+    }
+
+    private boolean hasPoorLink(PeerId id) {
+        ClusterAdmin admin = MemberMeters.adminOf(node);
+        return admin != null && admin.poorLinks().contains(id);
     }
 
     private double lag(PeerId id) {

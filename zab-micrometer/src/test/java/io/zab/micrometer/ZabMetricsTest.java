@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -105,6 +106,24 @@ class ZabMetricsTest {
                 node.propose(new byte[1], WAIT).get();
                 return meter(1, "zab.snapshots", "outcome", "written").timer().count() > 0;
             });
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void showsAPoorLinkAtBothOfItsEnds() throws Exception {
+        try (TestCluster<Blockable> cluster = start(3)) {
+            cluster.ids().forEach(id -> new ZabMetrics(cluster.node(id)).bindTo(registry));
+            assertThat(gauge(1, "zab.peer.link.poor", "peer", "2")).isZero();
+
+            cluster.cutOneWay(1, 2);
+
+            cluster.await(
+                    "only that link is poor",
+                    WAIT,
+                    () -> gauge(1, "zab.peer.link.poor", "peer", "2") == 1
+                            && gauge(2, "zab.peer.link.poor", "peer", "1") == 1
+                            && gauge(1, "zab.peer.link.poor", "peer", "3") == 0);
         }
     }
 

@@ -141,7 +141,10 @@ public final class Control {
     /** Reports a new link, and the peer list of the process at its other end. */
     public void linkUp(PeerId peer, long link, Set<PeerId> listed) {
         links.add(peer, link, listed);
-        links.send(peer, new Note.Abilities(Note.Abilities.FAILURES));
+        links.send(
+                peer,
+                new Note.Abilities(
+                        Note.Abilities.FAILURES | (effects.carriesTimedPings() ? Note.Abilities.TIMED_PINGS : 0)));
         links.send(peer, new Note.OwnStanding(standing));
         activations.onLinkUp(peer, now);
         requestPayloadLimit(peer);

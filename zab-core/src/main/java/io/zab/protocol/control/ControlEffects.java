@@ -28,6 +28,11 @@ public interface ControlEffects {
     /** Returns false if the link is down or carries no notes. */
     boolean send(PeerId to, long link, Note note);
 
+    /** See {@link Note.Abilities#TIMED_PINGS}. */
+    default boolean carriesTimedPings() {
+        return false;
+    }
+
     /** Passes a voter change to this node's peer, which may answer at once. */
     void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
 

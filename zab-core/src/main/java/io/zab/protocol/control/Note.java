@@ -51,6 +51,9 @@ public sealed interface Note {
     record Abilities(int bits) implements Note {
         /** The sender answers a {@link FailureQuestion}. */
         public static final int FAILURES = 1;
+
+        /** The sender's transport carries a {@code TimedPing}. */
+        public static final int TIMED_PINGS = 2;
     }
 
     /** Asks a voter whether it has rejected these commands too, which have failed at the sender. The driver handles it. */

@@ -214,6 +214,14 @@ public final class Peer {
         step(role.linkUp(peer));
     }
 
+    /** Reports that both ends of a link can handle a {@link Message.TimedPing}. */
+    public void allowTimedPings(PeerId peer, long link) {
+        Links.Link current = context.links.to(peer);
+        if (current != null && current.number == link) {
+            current.carriesTimedPings = true;
+        }
+    }
+
     private void checkForRollback(PeerId peer, Opening theirs) {
         context.rollbackTracker.checkOnConnect(peer, theirs);
         Sighting forgotten = context.rollbackTracker.rollbackEvidence(peer, theirs);
@@ -300,6 +308,7 @@ public final class Peer {
         }
         if (message instanceof Message.TimedPing ping) {
             current.onPing(ping.heard());
+            context.linkQuality.onPing(current, ping);
             return;
         }
         if (message instanceof Message.Notify notify) {
@@ -571,6 +580,11 @@ public final class Peer {
     /** Returns the connected peers whose state machines are stalled, restoring or out of service. */
     public List<PeerId> blockedPeers() {
         return Replicas.blocked(context);
+    }
+
+    /** Returns the voters to which this peer's link is poor (rule L13). */
+    public SortedSet<PeerId> poorLinks() {
+        return context.linkQuality.poor();
     }
 
     /** Returns the peers that each connected peer last reported hearing. */

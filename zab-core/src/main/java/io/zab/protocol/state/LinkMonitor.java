@@ -1,6 +1,5 @@
 package io.zab.protocol.state;
 
-import io.zab.message.Message;
 import io.zab.protocol.Mark;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +25,10 @@ public final class LinkMonitor {
         }
         pingAt =
                 context.protocolNanos() + context.settings.timings().heartbeat().toNanos();
+        context.linkQuality.advance();
         List<Links.Link> silent = new ArrayList<>();
         for (Links.Link link : context.links.all()) {
-            context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.protocolNanos())));
+            context.send(link.peer, context.linkQuality.takePing(link));
             if (link.notificationDeferred) {
                 context.notifier.sendNow(link, role);
             }

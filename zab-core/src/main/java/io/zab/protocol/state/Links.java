@@ -7,6 +7,7 @@ import io.zab.message.Opening;
 import io.zab.message.PeerState;
 import io.zab.message.StorageId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +51,19 @@ public final class Links {
 
         /** Whether a notification waits for the next ping (rule O4). */
         boolean notificationDeferred;
+
+        /** Whether both ends can handle a {@code TimedPing}. */
+        public boolean carriesTimedPings;
+
+        /** Null until the first timed ping has arrived. */
+        @Nullable
+        PingTimer pingTimer;
+
+        /** Whether a late ping has arrived that this peer has not reported yet. */
+        boolean sawLatePing;
+
+        /** The clean links that the other side has last reported. */
+        SortedSet<PeerId> cleanAtRemote = Collections.emptySortedSet();
 
         public Link(PeerId peer, long number, Opening opening, int level, SortedSet<PeerId> listed, long now) {
             this.peer = peer;
@@ -207,6 +221,14 @@ public final class Links {
             }
         }
         return heard;
+    }
+
+    /** Whether this peer, or a listening peer that it hears, has heard from {@code peer} within the link timeout. */
+    boolean isHeardByAnyPeer(PeerId peer, long now) {
+        return listening.values().stream()
+                .filter(link -> now - link.lastHeard <= timeoutNanos)
+                .anyMatch(link ->
+                        link.peer.equals(peer) || (link.heardByRemote != null && link.heardByRemote.contains(peer)));
     }
 
     /**

@@ -51,6 +51,7 @@ public final class PeerContext {
     public final RandomGenerator random;
     public final History history;
     public final Links links;
+    public final LinkQuality linkQuality;
     public final Notifier notifier = new Notifier(this);
     public final PendingLogReads logReads;
     public final DurableGate gate;
@@ -116,6 +117,7 @@ public final class PeerContext {
         this.promise = recovered.promise();
         history = new History(recovered, effects, settings.limits());
         links = new Links(self, settings.timings().linkTimeout().toNanos());
+        linkQuality = new LinkQuality(this);
         logReads = new PendingLogReads(effects, () -> protocolNanos);
         gate = new DurableGate(this::release);
         feed = new ApplyFeed(this, recovered.snapshot(), recovered.range().base());
@@ -139,6 +141,7 @@ public final class PeerContext {
         long heartbeat = settings.timings().heartbeat().toNanos();
         if (passed > heartbeat + heartbeat / 10) {
             effects.mark(Mark.OWN_PAUSE);
+            linkQuality.onOwnPause();
         }
         // Count a pause of this process as at most one heartbeat interval, so that other peers do not appear silent.
         protocolNanos += Math.max(0, Math.min(passed, heartbeat));

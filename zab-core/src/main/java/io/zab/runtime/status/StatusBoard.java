@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
@@ -49,6 +50,7 @@ public final class StatusBoard {
     private volatile Published published;
     private volatile Observers observers = new Observers(List.of(), 0);
     private volatile List<PeerId> blocked = List.of();
+    private volatile Set<PeerId> poorLinks = Set.of();
     private volatile Zxid applied;
     private volatile Standing standing = Standing.SERVING;
     private volatile @Nullable String suspended;
@@ -138,6 +140,15 @@ public final class StatusBoard {
 
     public void publishBlocked(List<PeerId> peers) {
         blocked = peers;
+    }
+
+    public void publishPoorLinks(Set<PeerId> voters) {
+        poorLinks = voters;
+    }
+
+    /** Returns the voters to which this node's link is poor. A stopped node has no links. */
+    public Set<PeerId> poorLinks() {
+        return published.peer.role() == Role.STOPPED ? Set.of() : poorLinks;
     }
 
     /** A reader that needs both values must read the standing first. */
@@ -407,6 +418,9 @@ public final class StatusBoard {
             boolean connected = other.connected() && role != Role.STOPPED;
             boolean linked = connected && other.silentNanos() >= 0;
             String error = peerErrors.of(other.peer());
+            if (poorLinks().contains(other.peer())) {
+                error = (error == null ? "" : error + "; ") + "the link is poor: " + PoorLinkLog.ADVICE;
+            }
             others.add(new NodeStatus.Peer(
                     other.peer(),
                     connected,

@@ -48,6 +48,13 @@ public final class NodeCards {
             String why = Objects.requireNonNullElse(peer.trouble(), "This node has no connection to it.");
             return Card.of(peer.id(), Condition.UNREACHABLE, null, null, why);
         }
+        Card card = connectedPeer(report, peer);
+        return peer.trouble() == null
+                ? card
+                : Card.of(peer.id(), card.condition(), card.epoch(), card.lag(), peer.trouble());
+    }
+
+    private static Card connectedPeer(NodeReport report, NodeReport.Peer peer) {
         if (Objects.equals(report.leader(), peer.id())) {
             Long epoch = report.epoch() == 0 ? null : report.epoch();
             return Card.of(peer.id(), Condition.LEADING, epoch, null, "Only the leader's own page shows its lag.");
@@ -79,12 +86,15 @@ public final class NodeCards {
         String leader = "Node " + report.leader() + " leads epoch " + report.epoch();
         long unreachable =
                 report.peers().stream().filter(peer -> !peer.connected()).count();
-        return unreachable == 0
-                ? new Summary(Tone.GOOD, "Serving", leader + ".")
-                : new Summary(
-                        Tone.WARNING,
-                        "Serving",
-                        leader + ", and " + unreachable + (unreachable == 1 ? " node is" : " nodes are")
-                                + " unreachable.");
+        if (unreachable > 0) {
+            String nodes = unreachable + (unreachable == 1 ? " node is" : " nodes are");
+            return new Summary(Tone.WARNING, "Serving", leader + ", and " + nodes + " unreachable.");
+        }
+        return report.peers().stream()
+                .filter(peer -> peer.trouble() != null)
+                .findFirst()
+                .map(peer ->
+                        new Summary(Tone.WARNING, "Serving", leader + ", but see the card of node " + peer.id() + "."))
+                .orElse(new Summary(Tone.GOOD, "Serving", leader + "."));
     }
 }

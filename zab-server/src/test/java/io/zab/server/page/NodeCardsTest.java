@@ -50,6 +50,21 @@ class NodeCardsTest {
         assertThat(NodeCards.summary(report).detail()).endsWith("2 nodes are unreachable.");
     }
 
+    @Test
+    void poorLinkOfAConnectedPeerAppearsOnItsCardAndInTheSummary() {
+        NodeReport report = report(
+                Role.LEADING,
+                2,
+                new Peer(1, true, zxid(4, 90), null),
+                new Peer(3, true, zxid(4, 90), "the link is poor"));
+
+        assertThat(NodeCards.all(report).get(2))
+                .extracting(Card::condition, Card::lag, Card::note)
+                .containsExactly(Condition.FOLLOWING, new Lag(10, false), "the link is poor");
+        assertThat(NodeCards.summary(report).tone()).isEqualTo(PageState.Tone.WARNING);
+        assertThat(NodeCards.summary(report).detail()).endsWith("node 3.");
+    }
+
     private static NodeReport report(Role role, int leader, Peer... peers) {
         return new NodeReport(
                 "test", 2, role, leader, 4, true, null, zxid(4, 100), zxid(4, 98), List.of(peers), List.of(), null);

@@ -1,0 +1,168 @@
+package io.zab.protocol.state;
+
+import io.zab.PeerId;
+import io.zab.message.Message;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/**
+ * Grades this voter's links to the other voters by the pings that they carry anyway (rule L13). It affects only liveness.
+ *
+ * <p>A <em>unit</em> is the heartbeat interval, but at least 100 ms, and a <em>period</em> is ten units. A ping is
+ * <em>late</em> if it was delayed by almost a unit. A period is <em>bad</em> for a link if either end saw a late ping, or
+ * if the link was not connected both ways.
+ *
+ * <ul>
+ *   <li>A link is <em>poor</em> if it was the likely cause of 8 bad periods among the last 10. It is not the cause if this
+ *       process had just paused, or if no peer heard the other end.
+ *   <li>A link is <em>clean</em> if at most 1 of the last 20 periods was bad, whatever the cause.
+ * </ul>
+ *
+ * <p>The gap between the two is wide, so that of two equally lossy links, one is hardly ever poor while the other is clean.
+ */
+public final class LinkQuality {
+    /** Shorter delays come from schedulers and CPU quotas. */
+    private static final long UNIT_NANOS_MIN = 100_000_000;
+
+    private static final int POOR_PERIODS = 10;
+    private static final int POOR_BAD_MIN = 8;
+    private static final int CLEAN_PERIODS = 20;
+
+    /** The history of the links to one voter. Each mask has a bit per period, and its lowest bit is the current period. */
+    private static final class Grade {
+        long bad;
+        long badThroughLink;
+        long periods;
+    }
+
+    private final PeerContext context;
+    private final long unitNanos;
+
+    /** A voter has an entry once any peer has heard it. */
+    private final TreeMap<PeerId, Grade> grades = new TreeMap<>();
+
+    private SortedSet<PeerId> poor = Collections.emptySortedSet();
+    private SortedSet<PeerId> clean = Collections.emptySortedSet();
+    private long periods;
+    private long pausedUntil;
+
+    LinkQuality(PeerContext context) {
+        this.context = context;
+        unitNanos =
+                Math.max(UNIT_NANOS_MIN, context.settings.timings().heartbeat().toNanos());
+    }
+
+    /** Notes a pause of this process. The pings that waited for it, and the replies to its own, say nothing about a link. */
+    void onOwnPause() {
+        pausedUntil = context.protocolNanos()
+                + 3 * context.settings.timings().heartbeat().toNanos();
+    }
+
+    private boolean hasJustPaused() {
+        return context.protocolNanos() < pausedUntil;
+    }
+
+    /** Creates the next ping for a link. */
+    Message.Urgent takePing(Links.Link link) {
+        SortedSet<PeerId> heard = context.links.heardFor(link.peer, context.protocolNanos());
+        if (!link.carriesTimedPings || !grades.containsKey(link.peer)) {
+            return new Message.LinkPing(heard);
+        }
+        boolean sawLate = link.sawLatePing;
+        link.sawLatePing = false;
+        return new Message.TimedPing(heard, context.realNanos(), sawLate, clean);
+    }
+
+    public void onPing(Links.Link link, Message.TimedPing ping) {
+        Grade grade = grades.get(link.peer);
+        if (grade == null) {
+            return;
+        }
+        long transit = context.realNanos() - ping.sentNanos();
+        if (link.pingTimer == null) {
+            link.pingTimer = new PingTimer(transit);
+        }
+        // TCP delivers a lost ping with the next one at the earliest, so the limit is just below their distance.
+        boolean late = link.pingTimer.record(transit) > unitNanos * 9 / 10 && !hasJustPaused();
+        link.sawLatePing |= late;
+        link.cleanAtRemote = ping.clean();
+        if (late || ping.sawLate()) {
+            recordBad(grade, true);
+        }
+    }
+
+    private void recordBad(Grade grade, boolean otherEndRuns) {
+        grade.bad |= 1;
+        grade.badThroughLink |= otherEndRuns && !hasJustPaused() ? 1 : 0;
+    }
+
+    /** Checks which links are connected, and ends the period if it is over. Called once per heartbeat interval. */
+    void advance() {
+        SortedSet<PeerId> voters = context.membership().newestVoters();
+        boolean votes = voters.contains(context.self);
+        grades.keySet().removeIf(peer -> !votes || !voters.contains(peer));
+        for (PeerId peer : voters) {
+            if (votes && !peer.equals(context.self)) {
+                checkConnection(peer);
+            }
+        }
+        if (context.protocolNanos() >= (periods + 1) * periodNanos()) {
+            endPeriod();
+        }
+    }
+
+    private void checkConnection(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        boolean connected = link != null && context.links.isConnectedBothWays(link, context.protocolNanos());
+        boolean runs = connected || context.links.isHeardByAnyPeer(peer, context.protocolNanos());
+        Grade grade = runs ? grades.computeIfAbsent(peer, unused -> new Grade()) : grades.get(peer);
+        if (grade != null && !connected) {
+            recordBad(grade, runs);
+        }
+    }
+
+    private void endPeriod() {
+        periods++;
+        grades.forEach((peer, grade) -> {
+            grade.bad <<= 1;
+            grade.badThroughLink <<= 1;
+            grade.periods++;
+            Links.Link link = context.links.to(peer);
+            if (link != null && link.pingTimer != null) {
+                link.pingTimer.endPeriod();
+            }
+        });
+        poor = select((peer, grade) -> countLast(POOR_PERIODS, grade.badThroughLink) >= POOR_BAD_MIN);
+        // A process that has just started has no bad periods either, so it must first watch as long as a poor link
+        // needs.
+        clean = select((peer, grade) ->
+                isTimed(peer) && grade.periods >= POOR_PERIODS && countLast(CLEAN_PERIODS, grade.bad) <= 1);
+    }
+
+    private boolean isTimed(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        return link != null && link.pingTimer != null;
+    }
+
+    private static int countLast(int periods, long mask) {
+        return Long.bitCount((mask >>> 1) & ((1L << periods) - 1));
+    }
+
+    private SortedSet<PeerId> select(BiPredicate<PeerId, Grade> test) {
+        TreeSet<PeerId> selected = new TreeSet<>(grades.keySet());
+        selected.removeIf(peer -> !test.test(peer, grades.get(peer)));
+        return Collections.unmodifiableSortedSet(selected);
+    }
+
+    long periodNanos() {
+        return 10 * unitNanos;
+    }
+
+    /** Returns the voters to which the link is poor. */
+    public SortedSet<PeerId> poor() {
+        return poor;
+    }
+}

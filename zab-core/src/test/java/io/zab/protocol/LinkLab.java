@@ -1,0 +1,107 @@
+package io.zab.protocol;
+
+import io.zab.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntBinaryOperator;
+import java.util.function.IntPredicate;
+
+/** A cluster with timed pings and unrelated clocks, whose links a test makes lossy or slow. It runs in virtual time. */
+public final class LinkLab {
+    /** TCP's shortest retransmission timeout. */
+    private static final int RETRANSMISSION_MILLIS = 200;
+
+    private static final int ROUND_MILLIS = 10;
+
+    public final LocalCluster cluster;
+    public final int first;
+    private final SplittableRandom random;
+
+    public LinkLab(int size) {
+        this(size, 1, DriverSettings.NONE, id -> true);
+    }
+
+    /** Returns once the cluster has been healthy for 25 s. */
+    public LinkLab(int size, long seed, DriverSettings driver, IntPredicate timesPings) {
+        random = new SplittableRandom(seed);
+        cluster = new LocalCluster(size, 2, driver, timesPings);
+        cluster.roundMillis = ROUND_MILLIS;
+        cluster.nodes.values().forEach(node -> node.clockOffset = random.nextLong() >>> 2);
+        heal();
+        cluster.runUntil(cluster::allReady);
+        run(25);
+        first = leader();
+    }
+
+    public void run(double seconds) {
+        cluster.runRounds((int) (seconds * 1000 / ROUND_MILLIS));
+    }
+
+    public int leader() {
+        cluster.runUntil(() -> cluster.leader() != null);
+        return cluster.leader().id.value();
+    }
+
+    /** The nodes other than the first leader. */
+    public List<Integer> others() {
+        List<Integer> others = new ArrayList<>();
+        cluster.nodes.keySet().stream()
+                .map(PeerId::value)
+                .filter(id -> id != first)
+                .forEach(others::add);
+        return others;
+    }
+
+    public List<Integer> poorLinksOf(int id) {
+        return cluster.node(id).peer.poorLinks().stream().map(PeerId::value).toList();
+    }
+
+    /** A set of directions. */
+    public interface Links {
+        boolean has(int from, int to);
+    }
+
+    public static Links between(int a, int b) {
+        return (from, to) -> (from == a && to == b) || (from == b && to == a);
+    }
+
+    public static Links around(int id) {
+        return (from, to) -> from == id || to == id;
+    }
+
+    public static Links all() {
+        return (from, to) -> true;
+    }
+
+    public void delay(Links links, int millis) {
+        add((from, to) -> links.has(from, to) ? millis : 0);
+    }
+
+    public void lose(Links links, int percent) {
+        add((from, to) -> links.has(from, to) && random.nextInt(100) < percent ? RETRANSMISSION_MILLIS : 0);
+    }
+
+    private void add(IntBinaryOperator more) {
+        IntBinaryOperator before = cluster.delayMillis;
+        cluster.delayMillis = (from, to) -> before.applyAsInt(from, to) + more.applyAsInt(from, to);
+    }
+
+    public void cut(int a, int b) {
+        cluster.disconnect(PeerId.of(a), PeerId.of(b));
+    }
+
+    /** Lets a node run for 100 ms at a time, as under a CPU quota. */
+    public void starve(int id, int pauseMillis) {
+        IntPredicate before = cluster.paused;
+        long phase = random.nextInt(1000);
+        cluster.paused = other ->
+                before.test(other) || (other == id && (cluster.now() / 1_000_000 + phase) % (100 + pauseMillis) >= 100);
+    }
+
+    /** Ends all loss, delay and pauses. */
+    public void heal() {
+        cluster.delayMillis = (from, to) -> 0;
+        cluster.paused = id -> false;
+    }
+}
