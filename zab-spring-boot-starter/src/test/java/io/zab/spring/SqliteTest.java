@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.Transaction;
+import io.zab.sqlite.Scripts;
 import io.zab.sqlite.Sqlite;
 import io.zab.sqlite.SqliteStateMachine;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 class SqliteTest {
     static final class Seats extends SqliteStateMachine<Long, Boolean> {
         Seats() {
-            super(List.of("CREATE TABLE seats (number INTEGER PRIMARY KEY)"));
+            super(Scripts.of("CREATE TABLE seats (number INTEGER PRIMARY KEY)"));
         }
 
         @Override

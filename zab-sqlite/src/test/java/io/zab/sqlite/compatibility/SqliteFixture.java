@@ -51,6 +51,7 @@ final class SqliteFixture implements AutoCloseable {
     record Run(String sql) {}
 
     private static final class Machine extends SqliteStateMachine<Run, Integer> {
+        @SuppressWarnings("deprecation") // The fixtures of earlier releases have the rules of this constructor.
         Machine(List<String> scripts) {
             super(scripts);
         }
