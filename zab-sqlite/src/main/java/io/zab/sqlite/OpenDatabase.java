@@ -56,7 +56,9 @@ record OpenDatabase(Path folder, Writer writer, Readers readers, WriteAheadLog w
         if (writer.commit(bookmark)) {
             readers.onSchemaChange();
         }
-        if (wal.afterCommit()) {
+        boolean isLarge = wal.afterCommit();
+        flusher.afterCommit();
+        if (isLarge) {
             readers.revokeOverdue(true);
         }
     }

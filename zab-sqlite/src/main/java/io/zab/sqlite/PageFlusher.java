@@ -15,12 +15,15 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Writes the pages that a scan or copy has held back in the WAL to the database, and fsyncs them beside the apply thread. Otherwise the
- * next commit would wait for one random write per page, and no lease would be renewed meanwhile. Thread-safe.
+ * Writes the pages that a scan, copy or query has held back in the WAL to the database, and fsyncs them beside the apply thread. Otherwise
+ * the next commit would wait for one random write per page, and no lease would be renewed meanwhile. Thread-safe.
  *
  * <p>SQLite syncs the database and reuses the WAL only after a checkpoint that reaches the WAL's end. So the finished view stays open as
  * a <em>pin</em>, at least one commit behind. A round syncs the WAL, moves the pin forward, copies the pages up to it, and syncs the
  * database. After the last round the pin closes, and SQLite's own checkpoint and fsyncs find little to do.
+ *
+ * <p>A query's view cannot become the pin, because SQLite ends it at a cursor's last row or at an error. So a commit that finds long queries
+ * opens a pin beside them, and the rounds begin when they have ended.
  *
  * <p>Invariant: the pin stays open unless each fsync has succeeded. A system may report a write error only once, and SQLite would then
  * discard the WAL, which has the only durable copy of the pages.
@@ -28,14 +31,16 @@ import org.sqlite.SQLiteErrorCode;
 final class PageFlusher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
 
-    /** SQLite's automatic checkpoint copies this much of the WAL anyway. */
-    private static final long ORDINARY_BYTES = 4 << 20;
-
     /** Less than this is not worth another round. */
     private static final long REMAINDER_BYTES = 1 << 20;
 
+    private static final int FRAME_HEADER_BYTES = 24;
+
     /** Flushes can fill every gap between scheduled views, and SQLite needs a gap to reset the WAL. A backup has two views. */
     private static final int LATE_VIEWS_MAX = 4;
+
+    /** After a flush has failed, commits do not try another for this long. Each attempt logs a warning. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Path file;
     private final Writer writer;
@@ -44,6 +49,11 @@ final class PageFlusher implements AutoCloseable {
 
     /** How many views in a row have begun on a large WAL and held pages back. */
     private final AtomicLong lateViews = new AtomicLong();
+
+    private volatile long retryAt = System.nanoTime();
+
+    /** Whether queries held many pages back from the last round. They may have ended since. */
+    private volatile boolean heldByQueries;
 
     // Guarded by this.
     private @Nullable Database pin;
@@ -76,22 +86,36 @@ final class PageFlusher implements AutoCloseable {
         wal.countCopies(1);
         view.closer = () -> {
             view.closer = () -> {};
+            boolean heldPages = wal.commits() != commits && wal.bytes() > WriteAheadLog.ORDINARY_BYTES;
             // A simulation does everything on its apply thread, and gets no second one.
-            if (wal.commits() == commits
-                    || wal.bytes() <= ORDINARY_BYTES
-                    || writer.isOnApplyThread()
-                    || (late && lateViews.incrementAndGet() > LATE_VIEWS_MAX)) {
+            boolean wanted = heldPages && !writer.isOnApplyThread();
+            long lateInARow = wanted && late ? lateViews.incrementAndGet() : 0;
+            if (!wanted || lateInARow > LATE_VIEWS_MAX) {
                 release(view);
             } else {
-                start(view);
+                start(view, 0);
             }
             wal.requireReadable(); // The view may have read the pages of an fsync that has failed since it began.
         };
         return view;
     }
 
-    /** Makes the view the pin, or releases it. */
-    private synchronized void start(Database view) throws SQLException {
+    /** Opens a pin if queries hold many pages back. Apply thread. */
+    void afterCommit() {
+        if (System.nanoTime() - retryAt >= 0 && wal.needsFlush()) {
+            try {
+                Database view = Database.view(file, writer.db.setup());
+                long queries = wal.beginFlushForQueries();
+                wal.countCopies(1);
+                start(view, queries);
+            } catch (SQLException | RuntimeException e) {
+                warnOfDelay(e); // The commit has succeeded, so this must not stop the node.
+            }
+        }
+    }
+
+    /** Makes the view the pin, or releases it. The first round waits for that many of the first queries. */
+    private synchronized void start(Database view, long queries) throws SQLException {
         if (stopped || pin != null) {
             release(view); // The next round must not find it open.
             again = true;
@@ -103,20 +127,23 @@ final class PageFlusher implements AutoCloseable {
                 pages = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
             }
             AsynchronousFileChannel channel = pages;
-            thread = new Thread(() -> flush(view, channel), "zab-sqlite-flush");
+            thread = new Thread(() -> flush(view, channel, queries), "zab-sqlite-flush");
             thread.setDaemon(true);
             thread.start();
             pin = view;
         } catch (IOException | OutOfMemoryError e) {
             warnOfDelay(e);
+            wal.onUnpinned();
             release(view);
         }
     }
 
-    private void flush(Database view, AsynchronousFileChannel channel) {
+    private void flush(Database view, AsynchronousFileChannel channel, long queries) {
         try {
             do {
+                wal.awaitQueries(queries);
                 runRounds(view, channel);
+                queries = heldByQueries ? wal.beginFlushForQueries() : 0;
             } while (!finish(false));
             return;
         } catch (InterruptedException closing) {
@@ -124,10 +151,7 @@ final class PageFlusher implements AutoCloseable {
         } catch (Throwable t) {
             if (t instanceof IOException || Failures.has(t, SQLiteErrorCode.SQLITE_IOERR_FSYNC)) {
                 wal.onFailedSync(t);
-                LOG.error(
-                        "Cannot sync {} or its WAL, so queries fail, and the next command stops this node. Check the data disk",
-                        file,
-                        t);
+                LOG.error("Cannot sync {} or its WAL, so this node stops. Check the data disk", file, t);
             } else {
                 warnOfDelay(t); // SQLite repeats a copy that has failed, for example on a full disk.
             }
@@ -161,13 +185,15 @@ final class PageFlusher implements AutoCloseable {
         view.beginRead();
         // This commit changes nothing, but leaves the pin behind the WAL's end.
         writer.db.execute("PRAGMA main.user_version = " + writer.db.number("PRAGMA main.user_version"));
-        writer.db.execute("PRAGMA main.wal_checkpoint(PASSIVE)");
+        long frames = Long.parseLong(
+                writer.db.rows("PRAGMA main.wal_checkpoint(PASSIVE)").get(0)[2]);
+        heldByQueries = wal.onCopied(frames * (FRAME_HEADER_BYTES + writer.db.number("PRAGMA main.page_size")));
         return wal.bytes();
     }
 
     /** Returns false if more rounds are needed. */
     private synchronized boolean finish(boolean givesUp) {
-        boolean ends = givesUp || !again;
+        boolean ends = givesUp || !(again || heldByQueries);
         again = false;
         if (ends && !wal.hasFailed()) {
             unpin();
@@ -185,6 +211,7 @@ final class PageFlusher implements AutoCloseable {
         } catch (SQLException e) {
             LOG.warn("Cannot close a view of {}. Restart this node if its WAL keeps growing", file, e);
         }
+        wal.onUnpinned();
     }
 
     private void release(Database view) throws SQLException {
@@ -196,6 +223,7 @@ final class PageFlusher implements AutoCloseable {
     }
 
     private void warnOfDelay(Throwable cause) {
+        retryAt = System.nanoTime() + RETRY_NANOS;
         LOG.warn(
                 "Cannot write the pages of {} in the background, so the next commit may be slow: {}",
                 file,
