@@ -110,6 +110,22 @@ class FlushClusterTest {
     }
 
     @Test
+    void failedFlushStopsAnIdleNode() throws Exception {
+        mayCopy.complete(true);
+        backup.get();
+        syncs.next(WAL).succeed();
+        syncs.next(PAGES).fail();
+
+        cluster.await(() -> cluster.node(1).status().role() == Role.STOPPED);
+
+        var live = cluster.node(1).health().live();
+        assertThat(live.ok()).isFalse();
+        assertThat(live.toString()).contains("could not sync", "Input/output error");
+        cluster.restart(1);
+        assertThat(run(COUNT)).isEqualTo("2");
+    }
+
+    @Test
     void crashDuringTheLocalCopyLosesNoWrite() throws Exception {
         var killed = CompletableFuture.runAsync(() -> cluster.kill(1));
         assertThat(backup.handle((zxid, failure) -> failure).get()).isNotNull();
