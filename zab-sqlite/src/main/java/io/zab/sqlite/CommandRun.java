@@ -1,5 +1,7 @@
 package io.zab.sqlite;
 
+import java.lang.reflect.Method;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -191,6 +193,14 @@ final class CommandRun extends GuardedConnection {
             jdbc.onRollbackAction();
         }
         errors.onFailed(statement, column, error);
+    }
+
+    @Override
+    @Nullable
+    Object callDriver(Object target, Method method, Object[] args) throws ReflectiveOperationException {
+        return target instanceof ResultSet rows
+                ? NarrowIntegers.call(rows, method, args)
+                : super.callDriver(target, method, args);
     }
 
     @Override

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.core.CoreResultSet;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
 
 /**
  * A failure in a command that a pending script might explain. The previous release cannot know that script, so its nodes may have
@@ -101,7 +102,8 @@ record EarlyUse(SqlText statement, @Nullable Object column, Throwable failure) {
     /** Returns null if the statement does not compile. */
     private @Nullable List<String> columns(Database db) throws SQLException {
         try (PreparedStatement compiled = db.connection.prepareStatement(statement.sql())) {
-            return List.of(DriverVersion.columnsOf((CoreResultSet) compiled.getMetaData()));
+            String[] names = ((CoreStatement) compiled).pointer.safeRun(DB::column_names);
+            return List.of(names);
         } catch (SQLException e) {
             if (Failures.isLocal(e)) {
                 throw e;

@@ -1,17 +1,24 @@
 package io.zab.sqlite;
 
+import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.sql.SQLException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
+import org.sqlite.core.CoreResultSet;
 import org.sqlite.core.DB;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /** An application's prepared statement. Invariant: after {@link #reset} and {@link #reopen}, no call tells it from a new one. */
 final class KeptStatement extends JDBC4PreparedStatement {
+    /** The driver's description of the columns, which closing a result set clears. */
+    private static final VarHandle COLUMNS = findColumns();
+
     final String source;
     final SqlText text;
-    private final String[] columns;
+    private final Object columns;
 
     /** A failed batch leaves its error in the statement, which closing it reports again. */
     boolean failed;
@@ -20,7 +27,39 @@ final class KeptStatement extends JDBC4PreparedStatement {
         super(connection, compiled);
         this.source = source;
         this.text = text;
-        this.columns = DriverVersion.columnsOf(rs);
+        this.columns = COLUMNS.get(rs);
+    }
+
+    private static VarHandle findColumns() {
+        try {
+            try {
+                return MethodHandles.lookup().findVarHandle(CoreResultSet.class, "colsMeta", String[].class);
+            } catch (NoSuchFieldException since355) {
+                return MethodHandles.lookup().findVarHandle(CoreResultSet.class, "columnCount", int.class);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void setBinaryStream(int index, @Nullable InputStream stream, int length) throws SQLException {
+        super.setBinaryStream(index, orEmpty(stream, length), length);
+    }
+
+    /** The driver's {@code setAsciiStream} calls it. */
+    @Override
+    @SuppressWarnings("deprecation")
+    public void setUnicodeStream(int index, @Nullable InputStream stream, int length) throws SQLException {
+        super.setUnicodeStream(index, orEmpty(stream, length), length);
+    }
+
+    /** Drivers since 3.55 bind NULL for a null stream. Logged commands have bound an empty value, or have failed if the length was positive. */
+    private static InputStream orEmpty(@Nullable InputStream stream, int length) {
+        if (stream == null && length > 0) {
+            throw new NullPointerException("The stream is null, but its length is " + length + ". Call setNull");
+        }
+        return stream == null ? InputStream.nullInputStream() : stream;
     }
 
     /** Passes on the bound values as the driver has converted them. */
@@ -57,6 +96,6 @@ final class KeptStatement extends JDBC4PreparedStatement {
     }
 
     void reopen() {
-        rs.colsMeta = columns;
+        COLUMNS.set(rs, columns);
     }
 }

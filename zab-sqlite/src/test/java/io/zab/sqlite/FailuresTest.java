@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.CommandRejectedException;
 import io.zab.sqlite.Failures.Situation;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +51,12 @@ class FailuresTest {
     @EnumSource(names = {"SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CORRUPT", "SQLITE_NOMEM"})
     void errorOfTheMachineStopsTheNode(SQLiteErrorCode code) {
         assertThat(Failures.effectOf(wrapped(code), USUAL)).isEqualTo(NODE_FAILS);
+    }
+
+    @Test
+    void conflictAmongACommandsOwnStatementsRejectsIt() {
+        assertThat(List.of(SQLiteErrorCode.SQLITE_BUSY, SQLiteErrorCode.SQLITE_LOCKED, SQLiteErrorCode.SQLITE_SCHEMA))
+                .allMatch(code -> Failures.effectOf(wrapped(code), USUAL) == COMMAND_REJECTED);
     }
 
     @Test
