@@ -52,6 +52,8 @@ final class NodeOptions {
     @Nullable
     Boolean holdUpgrades;
 
+    boolean transferOnPoorLinks = true;
+
     @Nullable
     String clusterId;
 
@@ -206,6 +208,7 @@ final class NodeOptions {
                 level,
                 id == null,
                 holdUpgrades,
+                transferOnPoorLinks,
                 new NodeConfig.Identity(
                         joinOnly,
                         clusterId == null ? null : UUID.fromString(clusterId.strip()),

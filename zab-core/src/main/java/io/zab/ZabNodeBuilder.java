@@ -152,6 +152,17 @@ public final class ZabNodeBuilder {
     }
 
     /**
+     * Sets whether this node, as a leader with a {@linkplain ClusterAdmin#poorLinks poor link}, transfers its leadership to a
+     * voter whose links are clearly better. It does by default. The node reports its poor links either way.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder transferOnPoorLinks(boolean transfer) {
+        options.transferOnPoorLinks = transfer;
+        return this;
+    }
+
+    /**
      * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
      * The voters must run with {@link #dynamicMembership()}. The leader admits as many observers as fit into its
      * {@link #memoryBudget}, and at most 128.

@@ -58,6 +58,7 @@ public record NodeConfig(
         int level,
         boolean idIsRandom,
         @Nullable Boolean holdUpgrades,
+        boolean transferOnPoorLinks,
         Identity identity) {
     static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
@@ -165,6 +166,7 @@ public record NodeConfig(
                 level,
                 idIsRandom,
                 holdUpgrades,
+                transferOnPoorLinks,
                 identity);
     }
 

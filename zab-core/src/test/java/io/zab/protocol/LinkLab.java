@@ -1,6 +1,8 @@
 package io.zab.protocol;
 
 import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.protocol.DriverSettings.LinkPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,12 +21,13 @@ public final class LinkLab {
     private final SplittableRandom random;
 
     public LinkLab(int size) {
-        this(size, 1, DriverSettings.NONE, id -> true);
+        this(size, 1, LinkPolicy.ALLOW_TIME, id -> true);
     }
 
     /** Returns once the cluster has been healthy for 25 s. */
-    public LinkLab(int size, long seed, DriverSettings driver, IntPredicate timesPings) {
+    public LinkLab(int size, long seed, LinkPolicy policy, IntPredicate timesPings) {
         random = new SplittableRandom(seed);
+        var driver = new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, false, policy);
         cluster = new LocalCluster(size, 2, driver, timesPings);
         cluster.roundMillis = ROUND_MILLIS;
         cluster.nodes.values().forEach(node -> node.clockOffset = random.nextLong() >>> 2);
@@ -36,6 +39,16 @@ public final class LinkLab {
 
     public void run(double seconds) {
         cluster.runRounds((int) (seconds * 1000 / ROUND_MILLIS));
+    }
+
+    /** Runs while a node proposes ten writes per second, and returns them. */
+    public List<LocalCluster.TextRequest> write(double seconds, int id, int bytes) {
+        List<LocalCluster.TextRequest> writes = new ArrayList<>();
+        for (int i = 0; i < seconds * 10; i++) {
+            writes.add(cluster.node(id).propose("x".repeat(bytes)));
+            run(0.1);
+        }
+        return writes;
     }
 
     public int leader() {

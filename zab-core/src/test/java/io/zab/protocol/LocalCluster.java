@@ -269,13 +269,13 @@ public final class LocalCluster {
 
         /** Requests a voter change with a deadline of three seconds. */
         public TestChange change(SortedSet<PeerId> added, SortedSet<PeerId> removed, boolean settingsUpdated) {
-            TestChange change = new TestChange(added, removed, settingsUpdated, now + 3000 * MS);
+            TestChange change = new TestChange(added, removed, settingsUpdated, now + clockOffset + 3000 * MS);
             peer.change(change);
             return change;
         }
 
         public TextRequest propose(String text) {
-            TextRequest request = new TextRequest(text, now + 60_000 * MS);
+            TextRequest request = new TextRequest(text, now + clockOffset + 60_000 * MS);
             peer.submit(request);
             return request;
         }

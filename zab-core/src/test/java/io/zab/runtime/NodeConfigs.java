@@ -45,6 +45,7 @@ public final class NodeConfigs {
                 1,
                 false,
                 /* holdUpgrades= */ null,
+                /* transferOnPoorLinks= */ true,
                 new NodeConfig.Identity(false, null, Duration.ZERO));
     }
 }

@@ -42,6 +42,8 @@ import org.springframework.util.unit.DataSize;
  * @param startupTimeout How long start-up waits for the node to become ready before it fails. With zero, start-up does
  *     not wait.
  * @param priority Election priority among nodes with equally recent logs. The default is 0.
+ * @param transferOnPoorLinks Whether a leader with a lossy, slow or cut link gives way to a voter with better links. It
+ *     does by default.
  * @param proposeTimeout Deadline of proposals and reads that do not pass their own. The default is 10s.
  * @param payloadMax Largest payload. The default is the cluster's limit, or 1MB in a new cluster. The limit rises once
  *     every voter sets a higher one.
@@ -79,6 +81,7 @@ record ZabProperties(
         @Nullable Boolean holdUpgrades,
         @DefaultValue("0s") Duration startupTimeout,
         @Nullable Integer priority,
+        @Nullable Boolean transferOnPoorLinks,
         @Nullable Duration proposeTimeout,
         @Nullable DataSize payloadMax,
         @Nullable DataSize memoryBudget,

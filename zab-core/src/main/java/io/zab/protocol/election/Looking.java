@@ -117,8 +117,7 @@ public final class Looking extends PeerRole {
     @Override
     public void enter() {
         since = context.protocolNanos();
-        successorUntil =
-                context.protocolNanos() + context.settings.timings().handOver().toNanos();
+        successorUntil = context.protocolNanos() + context.transferWaiters.successorWaitNanos();
         context.reportStep(FailoverStep.Kind.LOOKING, successor, 0, context.history.last(), "");
         if (!context.history.settled()) {
             context.effects.mark(Mark.WAITED_FOR_LOG);

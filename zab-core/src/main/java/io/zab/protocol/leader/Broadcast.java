@@ -23,6 +23,7 @@ final class Broadcast {
     private final LeaderBatcher batcher;
     private final ReadRounds reads;
     private final LeaderTransfer leaderTransfer;
+    private final LeaderLinkCheck linkCheck;
     private final LearnerPromotion promotion;
     private final LeaderChanges changes;
     private final LeaderRemoval removal;
@@ -37,6 +38,7 @@ final class Broadcast {
         reads = new ReadRounds(context, followers, replication, epoch);
         promotion = new LearnerPromotion(context, followers, epoch);
         leaderTransfer = new LeaderTransfer(context, followers, epoch);
+        linkCheck = new LeaderLinkCheck(context, leaderTransfer);
         changes = new LeaderChanges(context, followers, replication, leaderTransfer);
         removal = new LeaderRemoval(context, leaderTransfer);
     }
@@ -233,6 +235,9 @@ final class Broadcast {
         Transition removed = removal.advance();
         if (!removed.stays()) {
             return removed;
+        }
+        if (changes.isEmpty()) {
+            linkCheck.check();
         }
         Transition handedOver = leaderTransfer.advance();
         if (!handedOver.stays()) {

@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.Mark;
 import io.zab.protocol.TransferRequest;
 import io.zab.protocol.state.Links;
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * transfer affects only liveness: the successor runs discovery like any leader.
  */
 final class LeaderTransfer {
+    /** On a poor link, a step gets this many transfer timeouts, because a few retransmissions would use up one. */
+    private static final int POOR_LINK_TIMEOUTS = 8;
+
+    /** On a slow link, a step of a requested transfer gets this many round trips. It needs one, or two if the window is full. */
+    private static final int STEP_ROUND_TRIPS = 3;
+
     private final PeerContext context;
     private final Followers followers;
     private final long epoch;
@@ -43,6 +50,7 @@ final class LeaderTransfer {
     /** The log end when the transfer began. */
     private Zxid toCatchUp = Zxid.NONE;
 
+    private boolean forPoorLinks;
     private boolean draining;
     private long since;
 
@@ -127,11 +135,19 @@ final class LeaderTransfer {
         return best.peer;
     }
 
+    /** Like {@link #beginToHighestPriority}, but each step gets the time that a poor link needs. */
+    void beginForPoorLinks(List<PeerId> candidates, String detail) {
+        if (beginToHighestPriority(candidates, detail) != null) {
+            forPoorLinks = true;
+        }
+    }
+
     private void begin(FollowerProgress to, Reason reason, String detail) {
         target = to;
         this.reason = reason;
         this.detail = detail;
         cause = null;
+        forPoorLinks = false;
         toCatchUp = context.history.last();
         since = context.protocolNanos();
         draining = false;
@@ -190,16 +206,30 @@ final class LeaderTransfer {
                 && to.match.equals(last)
                 && context.history.committed().equals(last)
                 && followers.acceptorsAreQuorum()) {
-            return complete(to.peer);
+            return complete(to.peer, stepNanosMax(to));
         }
         long waited = context.protocolNanos() - since;
-        return waited > context.settings.timings().handOver().toNanos()
+        return waited > stepNanosMax(to)
                 ? abandon(
                         to,
                         "peer " + to.peer + " had not caught up after " + millis(waited) + ": it holds " + to.match
                                 + ", the log ends at " + last + ", of which " + context.history.committed()
                                 + " is committed")
                 : Transition.STAY;
+    }
+
+    /** Only replies lengthen a round trip, so a target that hangs on a fast network gets no extra time. */
+    private long stepNanosMax(FollowerProgress to) {
+        long timeout = context.settings.timings().handOver().toNanos();
+        if (!forPoorLinks && (requests.isEmpty() || context.driver.links() == DriverSettings.LinkPolicy.IGNORE)) {
+            return timeout;
+        }
+        long longest = POOR_LINK_TIMEOUTS * timeout;
+        if (forPoorLinks || context.linkQuality.poor().contains(to.peer)) {
+            return longest;
+        }
+        long roundTrip = Math.max(to.roundTrips.usualNanos(), followers.quorumRoundTripNanos());
+        return Math.max(timeout, Math.min(STEP_ROUND_TRIPS * roundTrip, longest));
     }
 
     private Transition abandon(FollowerProgress to, String because) {
@@ -211,7 +241,7 @@ final class LeaderTransfer {
         return Transition.STAY;
     }
 
-    private Transition complete(PeerId to) {
+    private Transition complete(PeerId to, long stepNanos) {
         context.effects.mark(Mark.HANDED_OVER);
         if (cause != null) {
             context.effects.mark(cause);
@@ -220,7 +250,12 @@ final class LeaderTransfer {
             context.effects.mark(Mark.HANDED_OVER_FOR_ITS_DISK);
             context.election.recordDiskTransfer();
         }
-        context.transferWaiters.add(requests, to, epoch);
+        if (forPoorLinks) {
+            context.linkQuality.onGaveWay();
+        } else if (requests.isEmpty()) {
+            context.linkQuality.onGaveWayTo(to);
+        }
+        context.transferWaiters.add(requests, to, epoch, stepNanos);
         requests.clear();
         return announceTarget(to, reason, "to peer " + to + (detail.isEmpty() ? "" : ": " + detail));
     }

@@ -218,7 +218,7 @@ public final class Peer {
     public void allowTimedPings(PeerId peer, long link) {
         Links.Link current = context.links.to(peer);
         if (current != null && current.number == link) {
-            current.carriesTimedPings = true;
+            current.allowTimedPings();
         }
     }
 

@@ -25,7 +25,7 @@ public final class LinkMonitor {
         }
         pingAt =
                 context.protocolNanos() + context.settings.timings().heartbeat().toNanos();
-        context.linkQuality.advance();
+        context.linkQuality.advance(role.leader());
         List<Links.Link> silent = new ArrayList<>();
         for (Links.Link link : context.links.all()) {
             context.send(link.peer, context.linkQuality.takePing(link));

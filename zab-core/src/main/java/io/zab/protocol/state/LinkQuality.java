@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grades this voter's links to the other voters by the pings that they carry anyway (rule L13). It affects only liveness.
@@ -22,6 +23,10 @@ import java.util.function.BiPredicate;
  * </ul>
  *
  * <p>The gap between the two is wide, so that of two equally lossy links, one is hardly ever poor while the other is clean.
+ *
+ * <p>A voter offers to lead by reporting its clean links. Invariant: one that has given way reports none until the leader's
+ * links have been as good as its own for {@value #COOL_DOWN_PERIODS} periods. So trouble that follows the leadership moves it
+ * at most once per voter.
  */
 public final class LinkQuality {
     /** Shorter delays come from schedulers and CPU quotas. */
@@ -30,6 +35,10 @@ public final class LinkQuality {
     private static final int POOR_PERIODS = 10;
     private static final int POOR_BAD_MIN = 8;
     private static final int CLEAN_PERIODS = 20;
+    private static final int COOL_DOWN_PERIODS = 60;
+
+    /** A leader that sends this much may delay its own pings. It is the least supported bandwidth, 10 Mbit/s, less overhead. */
+    private static final long BUSY_BYTES_PER_SECOND = 1_000_000;
 
     /** The history of the links to one voter. Each mask has a bit per period, and its lowest bit is the current period. */
     private static final class Grade {
@@ -48,6 +57,9 @@ public final class LinkQuality {
     private SortedSet<PeerId> clean = Collections.emptySortedSet();
     private long periods;
     private long pausedUntil;
+    private long deliveredBytes;
+    private long busyUntilPeriod;
+    private int coolDown;
 
     LinkQuality(PeerContext context) {
         this.context = context;
@@ -73,7 +85,8 @@ public final class LinkQuality {
         }
         boolean sawLate = link.sawLatePing;
         link.sawLatePing = false;
-        return new Message.TimedPing(heard, context.realNanos(), sawLate, clean);
+        return new Message.TimedPing(
+                heard, context.realNanos(), sawLate, coolDown == 0 ? clean : Collections.emptySortedSet());
     }
 
     public void onPing(Links.Link link, Message.TimedPing ping) {
@@ -100,7 +113,7 @@ public final class LinkQuality {
     }
 
     /** Checks which links are connected, and ends the period if it is over. Called once per heartbeat interval. */
-    void advance() {
+    void advance(@Nullable PeerId leader) {
         SortedSet<PeerId> voters = context.membership().newestVoters();
         boolean votes = voters.contains(context.self);
         grades.keySet().removeIf(peer -> !votes || !voters.contains(peer));
@@ -111,6 +124,9 @@ public final class LinkQuality {
         }
         if (context.protocolNanos() >= (periods + 1) * periodNanos()) {
             endPeriod();
+            coolDown = coolDown > 0 && leader != null && isWorseConnected(leader)
+                    ? COOL_DOWN_PERIODS
+                    : Math.max(0, coolDown - 1);
         }
     }
 
@@ -126,6 +142,10 @@ public final class LinkQuality {
 
     private void endPeriod() {
         periods++;
+        if (deliveredBytes >= BUSY_BYTES_PER_SECOND * (periodNanos() / 1_000_000) / 1000) {
+            busyUntilPeriod = periods + POOR_PERIODS;
+        }
+        deliveredBytes = 0;
         grades.forEach((peer, grade) -> {
             grade.bad <<= 1;
             grade.badThroughLink <<= 1;
@@ -140,6 +160,10 @@ public final class LinkQuality {
         // needs.
         clean = select((peer, grade) ->
                 isTimed(peer) && grade.periods >= POOR_PERIODS && countLast(CLEAN_PERIODS, grade.bad) <= 1);
+    }
+
+    private boolean isWorseConnected(PeerId other) {
+        return !other.equals(context.self) && cleanLinksOf(other).size() < clean.size();
     }
 
     private boolean isTimed(PeerId peer) {
@@ -157,12 +181,50 @@ public final class LinkQuality {
         return Collections.unmodifiableSortedSet(selected);
     }
 
-    long periodNanos() {
+    private long periodNanos() {
         return 10 * unitNanos;
     }
 
     /** Returns the voters to which the link is poor. */
     public SortedSet<PeerId> poor() {
         return poor;
+    }
+
+    /** Returns the voters to which the link mostly works. A voter that is down has neither such a link nor a poor one. */
+    public SortedSet<PeerId> usable() {
+        return select((peer, grade) -> countLast(POOR_PERIODS, grade.bad) < POOR_BAD_MIN);
+    }
+
+    /** Returns the voters to which another voter has last reported a clean link. */
+    public SortedSet<PeerId> cleanLinksOf(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        return link == null ? Collections.emptySortedSet() : link.cleanAtRemote;
+    }
+
+    /** Returns the number of periods that have ended. */
+    public long periods() {
+        return periods;
+    }
+
+    /** Counts records or snapshot data that a receiver has acknowledged. Data sent into a black hole is no load. */
+    public void onDelivered(long bytes) {
+        deliveredBytes += bytes;
+    }
+
+    /** Whether this peer's own traffic may be the reason why its links are poor. */
+    public boolean isBusy() {
+        return periods < busyUntilPeriod;
+    }
+
+    /** Starts the cool-down after this peer has given way because of its links. */
+    public void onGaveWay() {
+        coolDown = COOL_DOWN_PERIODS;
+    }
+
+    /** Starts it too if this peer has given way for another fault of its own, and the successor could pass the leadership back. */
+    public void onGaveWayTo(PeerId successor) {
+        if (isWorseConnected(successor)) {
+            onGaveWay();
+        }
     }
 }

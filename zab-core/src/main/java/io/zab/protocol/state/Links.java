@@ -53,7 +53,7 @@ public final class Links {
         boolean notificationDeferred;
 
         /** Whether both ends can handle a {@code TimedPing}. */
-        public boolean carriesTimedPings;
+        boolean carriesTimedPings;
 
         /** Null until the first timed ping has arrived. */
         @Nullable
@@ -82,6 +82,10 @@ public final class Links {
 
         public void onPing(SortedSet<PeerId> heard) {
             heardByRemote = heard;
+        }
+
+        public void allowTimedPings() {
+            carriesTimedPings = true;
         }
 
         public void onNotify(Message.Notify notify) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * or when it times out.
  */
 public final class TransferWaiters {
-    private record Sent(TransferRequest request, PeerId target, long epoch, long until) {}
+    private record Sent(TransferRequest request, PeerId target, long epoch, long until, long extraNanos) {}
 
     private final PeerContext context;
     private final List<Sent> sent = new ArrayList<>();
@@ -22,11 +22,23 @@ public final class TransferWaiters {
         this.context = context;
     }
 
-    /** Adds requests after this peer, as leader of {@code epoch}, has named {@code target}. */
-    public void add(List<TransferRequest> requests, PeerId target, long epoch) {
+    /**
+     * Adds requests after this peer, as leader of {@code epoch}, has named {@code target}.
+     *
+     * @param stepNanos the limit of each earlier step, which is three round trips on a slow link. Establishing the target
+     *     takes up to five
+     */
+    public void add(List<TransferRequest> requests, PeerId target, long epoch, long stepNanos) {
         PeerSettings.Timings timings = context.settings.timings();
-        long timeout = timings.handOver().toNanos() + timings.followerTimeout().toNanos();
-        requests.forEach(request -> sent.add(new Sent(request, target, epoch, context.protocolNanos() + timeout)));
+        long extra = stepNanos - timings.handOver().toNanos();
+        long until = context.protocolNanos() + timings.followerTimeout().toNanos() + stepNanos + extra;
+        requests.forEach(request -> sent.add(new Sent(request, target, epoch, until, extra)));
+    }
+
+    /** Returns how long this peer waits for a named successor to announce itself, which takes one round trip. */
+    public long successorWaitNanos() {
+        long extra = sent.isEmpty() ? 0 : sent.get(sent.size() - 1).extraNanos;
+        return context.settings.timings().handOver().toNanos() + extra / 2;
     }
 
     /** Completes the requests whose result is known. Called once per round. */

@@ -251,6 +251,7 @@ public final class HistorySender {
         while (!inFlight.isEmpty() && !inFlight.getFirst().end.isAfter(zxid)) {
             Sent taken = inFlight.removeFirst();
             inFlightBytes -= taken.weight;
+            context.linkQuality.onDelivered(taken.bytes);
             caughtUpBytes += taken.end.isAfter(firstEnd) ? taken.bytes : 0;
         }
     }
@@ -437,6 +438,7 @@ public final class HistorySender {
 
     /** Records that the receiver has written the snapshot up to {@code offset}. */
     public void onChunkAcknowledged(long offset) {
+        context.linkQuality.onDelivered(Math.max(0, offset - snapshotAckedOffset));
         snapshotAckedOffset = Math.max(snapshotAckedOffset, offset);
     }
 

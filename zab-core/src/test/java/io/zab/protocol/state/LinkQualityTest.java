@@ -112,7 +112,7 @@ class LinkQualityTest {
 
     @Test
     void lossIsNotDetectedOnALinkWithoutTimedPings() {
-        LinkLab mixed = new LinkLab(3, 1, DriverSettings.NONE, id -> id != 3);
+        LinkLab mixed = new LinkLab(3, 1, DriverSettings.LinkPolicy.ALLOW_TIME, id -> id != 3);
         mixed.lose(LinkLab.all(), 15);
         mixed.run(12);
 

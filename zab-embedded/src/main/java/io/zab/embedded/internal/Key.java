@@ -32,6 +32,7 @@ public enum Key {
     TASKS_ROLLBACK_AFTER_INTERRUPT("tasks.rollback-after-interrupt", "", "", SPRING),
     TASKS_WAIT_IN_CLOSE_EVENT("tasks.wait-in-close-event", "", "", SPRING),
     PRIORITY("priority", "priority", "--priority"),
+    TRANSFER_ON_POOR_LINKS("transfer-on-poor-links", "transferOnPoorLinks", ""),
     PROPOSE_TIMEOUT("propose-timeout", "proposeTimeout", "--propose-timeout"),
     PAYLOAD_MAX("payload-max", "payloadBytesMax", "--payload-max"),
     MEMORY_BUDGET("memory-budget", "memoryBudget", "--memory-budget"),

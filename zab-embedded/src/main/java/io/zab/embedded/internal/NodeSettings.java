@@ -263,6 +263,7 @@ public final class NodeSettings {
             builder.holdUpgrades(values.flag(Key.HOLD_UPGRADES, false));
         }
         values.integer(Key.PRIORITY).ifPresent(builder::priority);
+        builder.transferOnPoorLinks(values.flag(Key.TRANSFER_ON_POOR_LINKS, true));
         values.duration(Key.PROPOSE_TIMEOUT).ifPresent(builder::proposeTimeout);
         if (values.has(Key.HEARTBEAT) || values.has(Key.FOLLOWER_TIMEOUT) || values.has(Key.LEADER_TIMEOUT)) {
             Timeouts defaults = Timeouts.defaults();

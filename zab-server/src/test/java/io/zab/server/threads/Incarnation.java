@@ -96,6 +96,7 @@ final class Incarnation implements NodeListener {
                 /* level= */ 1,
                 /* idIsRandom= */ false,
                 /* holdUpgrades= */ null,
+                /* transferOnPoorLinks= */ true,
                 new NodeConfig.Identity(false, null, Duration.ZERO)));
     }
 

@@ -1,0 +1,73 @@
+package io.zab.protocol.leader;
+
+import io.zab.PeerId;
+import io.zab.protocol.state.LinkQuality;
+import io.zab.protocol.state.PeerContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Transfers leadership from a leader with a poor link to a voter whose links are clearly better (rule L13). It affects only
+ * liveness.
+ *
+ * <p>Invariant: the target's clean links form a quorum, lead to every follower that the leader can serve, and reach more
+ * voters than the leader does. So no follower is worse off afterwards.
+ */
+final class LeaderLinkCheck {
+    /** An attempt may pause the writes, so the next one waits this many periods. */
+    private static final int RETRY_PERIODS = 3;
+
+    private final PeerContext context;
+    private final LinkQuality quality;
+    private final LeaderTransfer transfer;
+    private long nextPeriod;
+
+    LeaderLinkCheck(PeerContext context, LeaderTransfer transfer) {
+        this.context = context;
+        this.quality = context.linkQuality;
+        this.transfer = transfer;
+        nextPeriod = quality.periods() + RETRY_PERIODS; // This peer's own attempt may just have ended in its election.
+    }
+
+    /** Called once per round while no change of the voters is pending. It acts at most once per period. */
+    void check() {
+        if (transfer.isInProgress()) {
+            nextPeriod = quality.periods() + RETRY_PERIODS;
+        }
+        if (quality.periods() < nextPeriod) {
+            return;
+        }
+        nextPeriod = quality.periods() + 1;
+        if (context.driver.links().givesWay()
+                && !quality.poor().isEmpty()
+                && !quality.isBusy()
+                && !context.membership().isChangingVoters()) {
+            transfer.beginForPoorLinks(bestConnected(), "poor links to peers " + quality.poor());
+        }
+    }
+
+    /** Of the voters that satisfy the invariant, returns those with the most clean links. */
+    private List<PeerId> bestConnected() {
+        SortedSet<PeerId> voters = context.membership().newestVoters();
+        SortedSet<PeerId> served = quality.usable();
+        int most = served.size() + 2; // The leader reaches itself too, and the target must reach more.
+        List<PeerId> best = new ArrayList<>();
+        for (PeerId voter : voters) {
+            TreeSet<PeerId> reached = new TreeSet<>(quality.cleanLinksOf(voter));
+            reached.add(voter);
+            reached.retainAll(voters);
+            if (reached.size() >= most
+                    && reached.containsAll(served)
+                    && context.membership().isQuorum(reached)) {
+                if (reached.size() > most) {
+                    most = reached.size();
+                    best.clear();
+                }
+                best.add(voter);
+            }
+        }
+        return best;
+    }
+}
