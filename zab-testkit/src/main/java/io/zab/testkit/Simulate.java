@@ -43,6 +43,7 @@ public final class Simulate {
               --default-timeouts   Use the production timeouts in every seed instead of one in eight.
               --beyond-budget      End each run with a loss of quorum, then restore the directories.
               --on-disk            Let most nodes keep a database across restarts.
+              --bad-links          End each run of three or five voters with lossy, slow or cut links that stay so.
               --membership         Also change the voters, replace observers and mix feature levels. --peers
                                    is then the initial number of voters.
               --mishandled         Simulate operator errors with data directories instead. Single-threaded;
@@ -149,6 +150,7 @@ public final class Simulate {
             case "--beyond-budget" -> choose(Worlds.BEYOND_BUDGET, name);
             case "--default-timeouts" -> choose(Worlds.DEFAULT_TIMEOUTS, name);
             case "--on-disk" -> choose(Worlds.ON_DISK, name);
+            case "--bad-links" -> choose(Worlds.BAD_LINKS, name);
             case "--membership" -> choose(Worlds.MEMBERSHIP, name);
             case "--mishandled" -> operatorErrors = true;
             case "--trace" -> trace = true;

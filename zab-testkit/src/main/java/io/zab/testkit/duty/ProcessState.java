@@ -46,6 +46,9 @@ final class ProcessState {
     /** The duration of a transaction, as the driver reports it. */
     LongSupplier recordNanos = () -> 0;
 
+    /** How long one step of a leadership transfer may take, also on the worst link. */
+    Duration transferStepMax;
+
     /** On a leader, the session whose {@code AckEpoch} is being processed, or null. */
     @Nullable
     Session acceptingSession;
@@ -53,6 +56,7 @@ final class ProcessState {
     ProcessState(PeerSettings settings, Recovered found) {
         this.settings = settings;
         this.timings = settings.timings();
+        this.transferStepMax = timings.handOver();
         this.self = settings.self();
         this.storage = found.storage();
         this.log = new SubmittedLog(found);
@@ -153,6 +157,8 @@ final class ProcessState {
         from.heardAt = now;
         acceptingSession = null;
         if (message instanceof Message.LinkPing ping) {
+            from.isAnswered = ping.heard().contains(self);
+        } else if (message instanceof Message.TimedPing ping) {
             from.isAnswered = ping.heard().contains(self);
         } else if (message instanceof Message.Notify notify) {
             from.isAnswered = notify.heard().contains(self);

@@ -50,7 +50,7 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
                 || state.links.stream().noneMatch(link -> link.listens)) {
             return;
         }
-        boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, state.timings.handOver());
+        boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, state.transferStepMax);
         Link link = state.link(vote);
         boolean isCandidate = link != null && state.isTwoWay(link) && link.latest != null && link.latest.candidate();
         if (!awaited && !isCandidate) {

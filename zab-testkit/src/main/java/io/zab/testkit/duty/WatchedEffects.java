@@ -26,7 +26,9 @@ record WatchedEffects(Effects outside, ProcessState state, PeerInvariants invari
     @Override
     public void send(PeerId to, long link, Message message) {
         outside.send(to, link, message);
-        Link up = message instanceof Message.LinkPing ? null : state.link(to, link);
+        Link up = message instanceof Message.LinkPing || message instanceof Message.TimedPing
+                ? null
+                : state.link(to, link);
         if (up != null) {
             state.onSend(up, message);
             for (PeerInvariant invariant : invariants.onSend) {

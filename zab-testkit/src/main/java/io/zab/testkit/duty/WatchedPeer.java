@@ -40,6 +40,9 @@ public final class WatchedPeer {
             PeerSettings settings, DriverSettings driver, Recovered found, Effects effects, RandomGenerator random) {
         state = new ProcessState(settings, found);
         state.recordNanos = driver.recordNanos();
+        if (driver.links() != DriverSettings.LinkPolicy.IGNORE) {
+            state.transferStepMax = state.timings.handOver().multipliedBy(8);
+        }
         stalls = new StalledStateMachineGivesWay(state);
         invariants = new PeerInvariants(
                 new VotesOnlyForReachablePeers(state),
@@ -66,7 +69,8 @@ public final class WatchedPeer {
                 driver.snapshotForEmptyPeer(),
                 estimate,
                 driver.database(),
-                driver.stopsIfOrphaned());
+                driver.stopsIfOrphaned(),
+                driver.links());
         peer = new Peer(settings, watched, found, new WatchedEffects(effects, state, invariants), random);
     }
 
@@ -147,7 +151,7 @@ public final class WatchedPeer {
             state.onReceive(link, message);
         }
         // Pings are frequent, and the situation already records all they carry.
-        if (link == null || message instanceof Message.LinkPing) {
+        if (link == null || message instanceof Message.LinkPing || message instanceof Message.TimedPing) {
             peer.message(from, number, message);
             return;
         }

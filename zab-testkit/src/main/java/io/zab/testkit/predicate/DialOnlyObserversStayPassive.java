@@ -61,6 +61,8 @@ final class DialOnlyObserversStayPassive extends Predicate {
             checkHeard(from, to, notify.heard());
         } else if (message instanceof Message.LinkPing ping) {
             checkHeard(from, to, ping.heard());
+        } else if (message instanceof Message.TimedPing ping) {
+            checkHeard(from, to, ping.heard());
         } else if (message instanceof Message.AckEpoch ack) {
             check(
                     ack.witnessed().stream().noneMatch(each -> directories.contains(each.storage())),

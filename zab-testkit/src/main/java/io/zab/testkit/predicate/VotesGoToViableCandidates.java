@@ -73,6 +73,8 @@ final class VotesGoToViableCandidates extends Predicate {
         }
         if (message instanceof Message.LinkPing ping) {
             linkState.isAnswered = ping.heard();
+        } else if (message instanceof Message.TimedPing ping) {
+            linkState.isAnswered = ping.heard();
         } else if (message instanceof Message.Notify notify) {
             linkState.isAnswered = notify.heard();
             linkState.latest = notify;

@@ -45,6 +45,13 @@ public interface Worlds {
             trace,
             kept);
 
+    /** Like {@link #DEFAULT_TIMEOUTS}, but the peers act on poor links, and each run ends with a lasting fault of some. */
+    Worlds BAD_LINKS = (plan, trace, kept) -> new Simulation(
+            Options.withBadLinks(plan.seed(), plan.peers(), plan.steps(), plan.reduction()),
+            Workload.REGISTERS,
+            trace,
+            kept);
+
     /**
      * Creates a simulation without starting it.
      *

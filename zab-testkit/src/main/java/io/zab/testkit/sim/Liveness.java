@@ -255,7 +255,7 @@ final class Liveness {
      */
     private void checkStability(long until) {
         for (int i = 0; i < CHANGES; i++) {
-            StableLeaderCheck changes = new StableLeaderCheck(simulation, healthyQuorum, leader());
+            StableLeaderCheck changes = new StableLeaderCheck(simulation, healthyQuorum, leader(), healed);
             IdleTrafficCheck quiet = new IdleTrafficCheck(simulation, options, healthyQuorum);
             long end = simulation.now() + QUIET * timeout;
             while (simulation.now() < end) {

@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import io.zab.PeerId;
 import io.zab.message.BootId;
+import io.zab.protocol.DriverSettings;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.ondisk.WrongDatabaseException;
 import io.zab.storage.Inspection;
@@ -177,6 +178,7 @@ final class Machines {
                     own,
                     mounts,
                     health,
+                    options.badLinks ? DriverSettings.LinkPolicy.GIVE_WAY : DriverSettings.LinkPolicy.IGNORE,
                     () -> choices.nextInt(4) > 0);
             if (choices.nextInt(4) == 0 && !options.loaded) {
                 long nanos =

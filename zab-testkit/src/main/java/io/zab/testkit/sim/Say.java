@@ -21,6 +21,8 @@ public final class Say {
                     + (m.leader() == null ? "" : " leader " + m.leader() + " epoch " + m.epoch());
         } else if (message instanceof Message.LinkPing m) {
             return "LINKPING heard " + m.heard();
+        } else if (message instanceof Message.TimedPing m) {
+            return "TIMEDPING heard " + m.heard() + " clean " + m.clean() + (m.sawLate() ? " saw a late ping" : "");
         } else if (message instanceof Message.Forgotten m) {
             return "FORGOTTEN (" + m.why() + ")";
         } else if (message instanceof Message.FollowerInfo m) {
@@ -124,6 +126,8 @@ public final class Say {
             return Mix.in(4, m.sequence());
         } else if (message instanceof Message.LinkPing m) {
             return Mix.in(5, m.heard().size());
+        } else if (message instanceof Message.TimedPing m) {
+            return Mix.in(Mix.in(7, m.heard().size()), m.clean().size());
         } else if (message instanceof Message.Forward m) {
             return Mix.in(6, m.requests().count());
         }

@@ -79,6 +79,12 @@ final class SimNetwork {
         channel(from, to).nanosPerByte = Math.max(1, 1_000_000_000 / bytesPerSecond);
     }
 
+    /** Replaces the lasting defect of a link, in both directions. */
+    void degrade(int a, int b, LinkDefect defect) {
+        channel(a, b).defect = defect;
+        channel(b, a).defect = defect;
+    }
+
     /**
      * Unblocks a link and restores its speed. A connection with a backlog is replaced, since draining it would take too
      * long.
@@ -218,6 +224,7 @@ final class SimNetwork {
         private long lastUrgent;
         private long nanosPerByte;
         private long latencyNanos;
+        private LinkDefect defect = LinkDefect.NONE;
         private long freeAt;
         private long freeForUrgentAt;
         private final Deque<Flight> held = new ArrayDeque<>();
@@ -230,6 +237,11 @@ final class SimNetwork {
             }
             if (message instanceof Message.SnapshotChunk) {
                 at = Math.max(at, Math.max(simulation.now(), lastBulk) + options.chunkNanos);
+            }
+            long late = defect.nanosFor(message, random);
+            if (late > 0) {
+                at += late;
+                lastUrgent = Math.max(lastUrgent, at); // Both lanes share one TCP stream.
             }
             if (message instanceof Message.Urgent) {
                 at = Math.max(at, lastUrgent);
@@ -398,6 +410,9 @@ final class SimNetwork {
             process.input(quorumPeers -> {
                 simulation.model().listeners().linked(process.model(), other, true);
                 Handshake.linkUp(simulation.model(), quorumPeers, link, process, theirs);
+                if (options.badLinks) {
+                    quorumPeers.peer().allowTimedPings(other, link);
+                }
             });
             while (!early.isEmpty()) {
                 deliver(early.remove());

@@ -55,6 +55,9 @@ public final class Simulation implements Environment {
     private long lastHash;
     private final long[][] messages;
     private @Nullable HealTime healTime;
+    private int linkTransfers;
+    private int lastToGiveWay;
+    private boolean hasTransferred;
 
     /**
      * Creates a run of the default workload.
@@ -146,6 +149,9 @@ public final class Simulation implements Environment {
             healTime = liveness.time();
             if (operator != null && healTime != null) {
                 operator.served();
+            }
+            if (options.badLinks && healTime != null) {
+                new LastingLinkFault(this, options).run(until);
             }
         }
         if (areGuaranteesVoid()) {
@@ -289,6 +295,21 @@ public final class Simulation implements Environment {
 
     boolean faultsAreOn() {
         return faults.areOn();
+    }
+
+    /** Returns how often a leader has given way because of its links (rule L13). */
+    int linkTransfers() {
+        return linkTransfers;
+    }
+
+    /** Returns the last such leader, or 0. */
+    int lastToGiveWay() {
+        return lastToGiveWay;
+    }
+
+    /** Whether any leader has handed over, for any reason. */
+    boolean hasTransferred() {
+        return hasTransferred;
     }
 
     long nextLink(int id) {
@@ -442,6 +463,13 @@ public final class Simulation implements Environment {
 
     @Override
     public void step(SimProcess process, FailoverStep.Kind kind, String detail) {
+        if (kind == FailoverStep.Kind.HANDED_OVER) {
+            hasTransferred = true;
+            if (detail.contains("poor links")) {
+                linkTransfers++;
+                lastToGiveWay = process.id();
+            }
+        }
         faults.atStep(process, kind);
         load.atStep(kind);
     }

@@ -6,22 +6,29 @@ import io.zab.testkit.model.Violation;
 /**
  * Checks L4: while the healthy quorum has no faults, its leader and epoch do not change, even if other peers are cut
  * off, flapping or paused. The same leader may start a new epoch only to admit a voter with a higher accepted epoch
- * (L5), or because the epoch is full.
+ * (L5), or because the epoch is full. It may give way only for links that were poor before the healing (L13).
  */
 final class StableLeaderCheck {
+    /** A link stays poor for three periods after its fault, and the transfer that then begins has two steps of 2.4 s. */
+    private static final long POOR_AFTER_HEALING_NANOS = 8_000_000_000L;
+
     private final Simulation simulation;
     private final HealthyQuorum healthyQuorum;
     private final int leader;
     private final long epoch;
     private final long permittedChanges;
+    private final int linkTransfers;
+    private final boolean mayGiveWay;
 
     /** Starts observing now. */
-    StableLeaderCheck(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader) {
+    StableLeaderCheck(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader, long healedAt) {
         this.simulation = simulation;
         this.healthyQuorum = healthyQuorum;
         this.leader = leader.id();
         this.epoch = leader.status().epoch();
         this.permittedChanges = permittedChanges();
+        this.linkTransfers = simulation.linkTransfers();
+        this.mayGiveWay = simulation.now() - healedAt < POOR_AFTER_HEALING_NANOS;
     }
 
     private long permittedChanges() {
@@ -31,6 +38,9 @@ final class StableLeaderCheck {
 
     /** Returns whether the leader is unchanged. Returns false for a permitted change, and throws for any other. */
     boolean check(QuorumView state) {
+        if (mayGiveWay && simulation.linkTransfers() == linkTransfers + 1 && simulation.lastToGiveWay() == leader) {
+            return false;
+        }
         SimProcess now = state.leader();
         LivenessGoal unmet = state.unmet(LivenessGoal.LASTING);
         boolean excused = !healthyQuorum.isAll() && permittedChanges() > permittedChanges;

@@ -95,6 +95,7 @@ final class Timeline {
 
     private static boolean isPing(@Nullable Object detail) {
         return detail instanceof Message.LinkPing
+                || detail instanceof Message.TimedPing
                 || detail instanceof Message.Heartbeat
                 || detail instanceof Message.HeartbeatAck;
     }

@@ -1,0 +1,216 @@
+package io.zab.testkit.sim;
+
+import io.zab.testkit.model.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Gives a healed cluster a fault of its links that does not end, and checks L13: the leadership moves to a voter with clean
+ * links to all healthy nodes, these nodes serve again, and the number of transfers is bounded.
+ */
+final class LastingLinkFault {
+    /** Where the fault is. */
+    enum Scope {
+        LEADER_TO_ONE_FOLLOWER(true),
+        AROUND_THE_LEADER(true),
+        BETWEEN_TWO_FOLLOWERS(false),
+        AROUND_A_FOLLOWER(false),
+        EVERYWHERE(false),
+        /** Around whichever node leads, like trouble that the leader's own traffic causes. */
+        FOLLOWS_THE_LEADERSHIP(true);
+
+        final boolean mayTransfer;
+
+        Scope(boolean mayTransfer) {
+            this.mayTransfer = mayTransfer;
+        }
+
+        boolean isOneLink() {
+            return this == LEADER_TO_ONE_FOLLOWER || this == BETWEEN_TWO_FOLLOWERS;
+        }
+    }
+
+    /** What happens to the packets. Only a single link gets the last three, which would otherwise cause an election. */
+    enum Kind {
+        LOSS,
+        DELAY,
+        CUT,
+        CUT_ONE_WAY,
+        DROPS_LARGE_PACKETS
+    }
+
+    private static final long SECOND = 1_000_000_000;
+
+    /** The links need 20 s to be clean after the run's earlier faults. A transfer among those adds its cool-down. */
+    private static final int QUIET_SECONDS = 23;
+
+    private static final int COOL_DOWN_SECONDS = 62;
+
+    /** It allows for a second attempt, because a lost {@code HandOver} can end in an election. */
+    private static final int RECOVERY_SECONDS = 20;
+
+    private static final int STABLE_SECONDS = 15;
+
+    private final Simulation simulation;
+    private final Options options;
+    private final QuorumView view;
+    private final SplittableRandom random;
+    private final Scope scope;
+    private final Kind kind;
+    private final int lossPercent;
+    private final long delayNanos;
+
+    /** The node whose links are all faulty, or 0. */
+    private int unhealthy;
+
+    LastingLinkFault(Simulation simulation, Options options) {
+        this.simulation = simulation;
+        this.options = options;
+        view = new QuorumView(simulation, options, simulation.model(), HealthyQuorum.all(options.peers));
+        random = Randoms.of(options.seed, "lasting link fault");
+        scope = Scope.values()[random.nextBoolean() ? random.nextInt(2) : random.nextInt(Scope.values().length)];
+        kind = Kind.values()[random.nextInt(scope.isOneLink() ? Kind.values().length : 2)];
+        lossPercent = random.nextInt(15, 26);
+        delayNanos = random.nextLong(150, 301) * 1_000_000;
+    }
+
+    void run(long until) {
+        if (!pass(QUIET_SECONDS + (simulation.hasTransferred() ? COOL_DOWN_SECONDS : 0), until)) {
+            return;
+        }
+        int first = leader().id();
+        int before = simulation.linkTransfers();
+        simulation.note(0, "FAULT", "lasting " + kind + " " + scope + ", leader " + first, scope.ordinal());
+        int cutFrom = inject(first);
+        boolean follows = scope == Scope.FOLLOWS_THE_LEADERSHIP;
+        // Such trouble must have had the time to bring the leadership back to the first leader.
+        if (!pass(follows ? options.peers * RECOVERY_SECONDS + COOL_DOWN_SECONDS : RECOVERY_SECONDS, until)) {
+            return;
+        }
+        if (scope.isOneLink() || (unhealthy != 0 && !follows)) {
+            checkService(cutFrom == 0 ? List.of(unhealthy) : List.of(first, cutFrom), until);
+        } else {
+            pass(STABLE_SECONDS, until);
+        }
+        int transfers = simulation.linkTransfers() - before;
+        int most = !scope.mayTransfer ? 0 : follows ? options.peers : 2;
+        if (transfers > most) {
+            throw broken(
+                    "the leadership was transferred " + transfers + " times, but at most " + most + " are allowed");
+        }
+    }
+
+    /** Returns the follower whose link to the leader is faulty, or 0. */
+    private int inject(int leader) {
+        List<Integer> followers =
+                new ArrayList<>(ids().filter(id -> id != leader).boxed().toList());
+        int follower = followers.remove(random.nextInt(followers.size()));
+        switch (scope) {
+            case LEADER_TO_ONE_FOLLOWER -> impair(leader, follower);
+            case BETWEEN_TWO_FOLLOWERS -> impair(follower, followers.get(0));
+            case AROUND_THE_LEADER, FOLLOWS_THE_LEADERSHIP -> impairAround(leader);
+            case AROUND_A_FOLLOWER -> impairAround(follower);
+            case EVERYWHERE -> forEachLink(this::impair);
+        }
+        return scope == Scope.LEADER_TO_ONE_FOLLOWER ? follower : 0;
+    }
+
+    private void impairAround(int node) {
+        unhealthy = node;
+        forEachLink((a, b) -> {
+            if (a == node || b == node) {
+                impair(a, b);
+            } else {
+                simulation.network().degrade(a, b, LinkDefect.NONE);
+            }
+        });
+    }
+
+    private void impair(int a, int b) {
+        SimNetwork network = simulation.network();
+        switch (kind) {
+            case LOSS -> network.degrade(a, b, new LinkDefect(lossPercent, 0, false));
+            case DELAY -> network.degrade(a, b, new LinkDefect(0, delayNanos, false));
+            case DROPS_LARGE_PACKETS -> network.degrade(a, b, new LinkDefect(0, 0, true));
+            case CUT -> {
+                network.block(a, b, true);
+                network.block(b, a, true);
+            }
+            case CUT_ONE_WAY -> {
+                boolean forth = random.nextBoolean();
+                network.block(forth ? a : b, forth ? b : a, true);
+            }
+        }
+    }
+
+    /** Requires a leader without a faulty link, which then stays and serves every healthy node. */
+    private void checkService(List<Integer> unfit, long until) {
+        SimProcess leader = leader();
+        if (unfit.contains(leader.id())) {
+            throw broken("peer " + leader.id() + " leads, although another voter has clean links to all healthy nodes");
+        }
+        List<SimRequest> requests = new ArrayList<>();
+        List<SimRead> reads = new ArrayList<>();
+        for (int id : ids().filter(id -> id != unhealthy).toArray()) {
+            SimProcess process = simulation.process(id);
+            if (process != null) {
+                requests.add(simulation.load().submit(process, STABLE_SECONDS * SECOND));
+                reads.add(simulation.load().read(process, STABLE_SECONDS * SECOND));
+            }
+        }
+        if (!pass(STABLE_SECONDS, until)) {
+            return;
+        }
+        if (!requests.stream().allMatch(SimRequest::isApplied)
+                || !reads.stream().allMatch(SimRead::hasRun)) {
+            throw broken("some of the requests " + requests + " or reads " + reads + " did not succeed");
+        }
+        if (leader().id() != leader.id()) {
+            throw broken("peer " + leader.id()
+                    + " has lost the leadership, although its links to the healthy nodes are clean");
+        }
+    }
+
+    /** Runs with one write per second at a random node. Returns false if the run ends first. */
+    private boolean pass(int seconds, long until) {
+        for (int i = 0; i < seconds; i++) {
+            SimProcess writer = simulation.process(1 + random.nextInt(options.peers));
+            if (writer != null && writer.clients().outstanding() == 0) {
+                simulation.load().submit(writer, STABLE_SECONDS * SECOND);
+            }
+            for (long end = simulation.now() + SECOND; simulation.now() < end; ) {
+                if (!simulation.stepLiveness(until)) {
+                    return false;
+                }
+            }
+            SimProcess leader = view.leader();
+            if (scope == Scope.FOLLOWS_THE_LEADERSHIP && unhealthy != 0 && leader != null) {
+                impairAround(leader.id());
+            }
+        }
+        return true;
+    }
+
+    private SimProcess leader() {
+        SimProcess leader = view.leader();
+        if (leader == null) {
+            throw broken("no leader has a quorum");
+        }
+        return leader;
+    }
+
+    private IntStream ids() {
+        return IntStream.rangeClosed(1, options.peers);
+    }
+
+    private void forEachLink(BiConsumer<Integer, Integer> action) {
+        ids().forEach(a -> ids().filter(b -> b > a).forEach(b -> action.accept(a, b)));
+    }
+
+    private Violation broken(String what) {
+        return new Violation("LastingLinkFault", "L13", kind + " " + scope + ": " + what + ": " + view.describeAll());
+    }
+}

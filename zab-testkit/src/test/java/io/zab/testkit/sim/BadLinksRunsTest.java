@@ -1,0 +1,50 @@
+package io.zab.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.testkit.Simulate;
+import io.zab.testkit.TestSize;
+import io.zab.testkit.run.Failure;
+import io.zab.testkit.run.Plan;
+import io.zab.testkit.run.Worlds;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests runs that end with a {@link LastingLinkFault}. */
+class BadLinksRunsTest {
+    private final AtomicInteger runsWithATransfer = new AtomicInteger();
+
+    private List<String> failures(long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .parallel()
+                .mapToObj(seed -> {
+                    Plan plan = Plan.of(seed);
+                    Simulation simulation = Worlds.BAD_LINKS.make(plan, null, 1);
+                    Failure failure = Failure.of(simulation, plan);
+                    runsWithATransfer.addAndGet(simulation.linkTransfers() > 0 ? 1 : 0);
+                    return failure;
+                })
+                .filter(Objects::nonNull)
+                .map(failure -> failure.message() + "\n" + Simulate.replay(failure.exactly()) + " --bad-links")
+                .toList();
+    }
+
+    @Test
+    void aFewRunsMoveTheLeadershipAndKeepAllInvariants() {
+        assertThat(failures(1, 4)).isEmpty();
+        assertThat(runsWithATransfer).hasPositiveValue();
+    }
+
+    @Test
+    @Tag("long")
+    void mostRunsMoveTheLeadershipAndAllKeepTheInvariants() {
+        int seeds = (int) TestSize.of(150, 2000);
+
+        assertThat(failures(1, seeds)).isEmpty();
+        assertThat(runsWithATransfer).hasValueGreaterThan(seeds / 2);
+    }
+}
