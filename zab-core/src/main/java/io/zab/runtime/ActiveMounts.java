@@ -13,18 +13,35 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes which mount versions are active, and lets callers wait for them. Thread-safe. */
 final class ActiveMounts {
+    private static final int FIRST_ACTIVATION_TIMEOUTS = 3;
+    private static final long FIRST_ACTIVATION_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+    private static final long FIRST_ACTIVATION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** A smaller cluster cannot lose a voter anyway. */
+    private static final int VOTERS_MIN = 3;
+
     private final StatusBoard board;
+    private final long firstActivationNanos;
+    private volatile boolean isNewCluster;
     private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
 
     // Guarded by this.
     private @Nullable String missing;
     private boolean stopped;
 
-    ActiveMounts(StatusBoard board) {
+    ActiveMounts(StatusBoard board, Duration followerTimeout) {
         this.board = board;
+        this.isNewCluster = !board.peer().bootstrapped();
+        this.firstActivationNanos = Math.max(
+                FIRST_ACTIVATION_NANOS_MIN,
+                Math.min(
+                        FIRST_ACTIVATION_NANOS_MAX, Nanos.of(followerTimeout.multipliedBy(FIRST_ACTIVATION_TIMEOUTS))));
     }
 
     void publish(MountVersion active) {
+        if (board.firstReadyNanos() == null) {
+            isNewCluster = false; // The voters have activated a mount without this node.
+        }
         activeVersions.put(active.id(), active.version());
     }
 
@@ -40,6 +57,37 @@ final class ActiveMounts {
 
     int activeVersion(int id) {
         return activeVersions.getOrDefault(id, 0);
+    }
+
+    /**
+     * Returns for how much longer the readiness of this node waits for the mounts. A new cluster needs every voter to activate
+     * them, so it takes no writes if it loses a voter before that. The time is limited, because a voter may lack a mount.
+     */
+    private long firstActivationNanosLeft() {
+        Long since = board.firstReadyNanos();
+        if (!isNewCluster
+                || since == null
+                || board.isObserver()
+                || board.peer().members().voters().size() < VOTERS_MIN) {
+            return 0;
+        }
+        return firstActivationNanos - (System.nanoTime() - since);
+    }
+
+    /** Returns why a node that is otherwise ready still waits for the mounts of its new cluster, or null. */
+    synchronized @Nullable String describeFirstActivation() {
+        return missing != null && firstActivationNanosLeft() > 0 ? "the cluster is new, and " + missing : null;
+    }
+
+    /** Waits until the node is ready, and then for the mounts of a new cluster. Inactive mounts cause no exception. */
+    void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
+        long until = System.nanoTime() + Nanos.of(timeout);
+        board.awaitReady(timeout);
+        long now = System.nanoTime();
+        long left = Math.min(until - now, firstActivationNanosLeft());
+        if (left > 0) {
+            Blocking.await(() -> awaitActiveOrStopped(now + left));
+        }
     }
 
     void awaitAllActive(Duration timeout) throws TimeoutException, InterruptedException {

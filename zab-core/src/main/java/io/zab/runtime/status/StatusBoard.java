@@ -61,6 +61,7 @@ public final class StatusBoard {
     private volatile String progress = "";
     private volatile @Nullable Throwable failure;
     private volatile long leaderSilenceMaxNanos = Long.MAX_VALUE;
+    private volatile @Nullable Long firstReadyNanos;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -101,6 +102,9 @@ public final class StatusBoard {
     /** Publishes the peer's status. Protocol thread. */
     public void publish(PeerStatus peer, long nowNanos) {
         PeerStatus before = published.peer;
+        if (firstReadyNanos == null && peer.ready()) {
+            firstReadyNanos = System.nanoTime();
+        }
         published = new Published(peer, nowNanos);
         peerErrors.dropStale(peer);
         if (before.ready() != peer.ready() || before.role() != peer.role()) {
@@ -226,6 +230,11 @@ public final class StatusBoard {
 
     public PeerStatus peer() {
         return published.peer;
+    }
+
+    /** Returns the {@link System#nanoTime} at which the node first became ready, or null. */
+    public @Nullable Long firstReadyNanos() {
+        return firstReadyNanos;
     }
 
     /** Returns whether the node is applying committed records on its way to being ready. */
