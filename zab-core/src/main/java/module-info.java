@@ -20,6 +20,7 @@ module io.zab {
     exports io.zab.concurrent to
             io.zab.transport.netty,
             io.zab.recipes,
+            io.zab.zookeeper,
             io.zab.testkit;
     exports io.zab.protocol to
             io.zab.testkit;

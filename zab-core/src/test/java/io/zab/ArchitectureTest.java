@@ -363,7 +363,7 @@ class ArchitectureTest {
                         COLLECT,
                         Set.of("io.zab.recipes", "io.zab.zookeeper"),
                         CONCURRENT,
-                        Set.of("io.zab.recipes", "io.zab.testkit", "io.zab.transport.netty"),
+                        Set.of("io.zab.recipes", "io.zab.testkit", "io.zab.transport.netty", "io.zab.zookeeper"),
                         PROTOCOL,
                         Set.of("io.zab.testkit"),
                         PEER,

@@ -45,11 +45,12 @@ public final class Blocking {
         try {
             ForkJoinPool.managedBlock(blocker);
             return blocker.result;
-        } catch (RejectedExecutionException | InterruptedException e) {
+        } catch (RejectedExecutionException | InterruptedException | OutOfMemoryError e) {
             if (blocker.started) {
                 throw e;
             }
-            // The pool has reached its thread limit or is stopping. That must not fail the caller's request.
+            // The pool or the process has reached its thread limit, or the pool is stopping. That must not fail the
+            // caller's request.
             return wait.await();
         }
     }

@@ -1,11 +1,13 @@
 package io.zab.concurrent;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes {@link ZabFuture}s, and so runs the application's dependent stages. Application code can block it, so it
@@ -18,6 +20,7 @@ public abstract class StageExecutor implements Executor {
     private final AtomicLong progress = new AtomicLong();
     // Every request asks for this. A thread-local variable would give each virtual thread a map to look into.
     private final Set<Thread> spareThreads = ConcurrentHashMap.newKeySet();
+    private final ThreadLimit threadLimit = new ThreadLimit();
     private volatile long stalledAtProgress = -1;
 
     // Guarded by this.
@@ -87,14 +90,26 @@ public abstract class StageExecutor implements Executor {
         }
     }
 
-    /** Runs one completion on a new thread, which ends with the future's stages. Only a waiting thread calls this. */
-    final void executeOnSpareThread(Runnable completion) {
-        Thread spare = new Thread(() -> runAsSpare(completion), spareThreadName());
-        spare.setDaemon(true);
-        try {
+    /**
+     * Runs the request's completion on a new thread, which ends with the future's stages. Only a waiting thread calls this. At the
+     * thread limit the completion stays with the request, so that the caller's next probe tries again.
+     */
+    final void completeOnSpareThread(Request request) {
+        CompletableFuture<@Nullable Runnable> claimed = new CompletableFuture<>();
+        boolean started = threadLimit.attempt(() -> {
+            Thread spare = new Thread(
+                    () -> {
+                        Runnable completion = claimed.join();
+                        if (completion != null) {
+                            runAsSpare(completion);
+                        }
+                    },
+                    spareThreadName());
+            spare.setDaemon(true);
             spare.start();
-        } catch (OutOfMemoryError noThread) {
-            execute(completion);
+        });
+        if (started) {
+            claimed.complete(request.claimCompletion());
         }
     }
 }

@@ -34,12 +34,13 @@ final class Timeline {
 
     /** Adds a user. The first user starts the thread. */
     synchronized void retain() {
-        if (users++ == 0) {
+        if (users == 0) {
             Thread started = new Thread(this::loop, "zab-in-memory-network");
             started.setDaemon(true);
-            thread = started;
             started.start();
+            thread = started;
         }
+        users++; // Only now, because the start can fail.
     }
 
     /**

@@ -89,7 +89,7 @@ final class TrialSnapshots {
                 log.error(name + " " + EMPTY, null);
             }
         } catch (Throwable t) {
-            if (!job.isCancelled()) {
+            if (!job.isCancelled() && job.hasThread()) {
                 log.error(name + " could not be written. Without snapshots, the log fills the disk. Fix writeTo", t);
             }
         }

@@ -64,6 +64,11 @@ public final class ViewJobs {
             return closed || views.isCancelled();
         }
 
+        /** Returns false if the job fails only because the process is at its thread limit. */
+        boolean hasThread() {
+            return thread != null;
+        }
+
         @Override
         public void run() throws IOException {
             steps.incrementAndGet();
@@ -96,10 +101,10 @@ public final class ViewJobs {
             return;
         }
         startedNanos = System.nanoTime();
-        job.thread = Threads.daemon(log.threadName("snapshot"), body);
         steps.incrementAndGet();
         running.add(job);
         try {
+            job.thread = Threads.daemon(log.threadName("snapshot"), body);
             job.thread.start();
         } catch (OutOfMemoryError noThread) {
             job.thread = null;

@@ -8,6 +8,7 @@ import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.ReplicaComparison;
 import io.zab.Zxid;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.control.CheckRecord;
@@ -64,7 +65,7 @@ public final class CheckRequests {
         if (due != null && (automatic == null || automatic.isDone())) {
             long until = Nanos.until(AUTOMATIC_DEADLINE);
             FutureTask<Zxid> task = new FutureTask<>(() -> beginComparison(due, List.of(), until));
-            if (tryStart(task)) {
+            if (tryStart(task) == null) {
                 automatic = task;
             }
         }
@@ -294,7 +295,7 @@ public final class CheckRequests {
             return ZabFuture.failed(new NodeClosedException(prefix + "the node has stopped"));
         }
         ZabFuture<T> future = new ZabFuture<>(callbacks.stages());
-        boolean started = tryStart(() -> {
+        String obstacle = tryStart(() -> {
             try {
                 callbacks.complete(future, request.call());
             } catch (IOException e) {
@@ -303,24 +304,25 @@ public final class CheckRequests {
                 callbacks.fail(future, t);
             }
         });
-        return started
+        return obstacle == null
                 ? future
-                : ZabFuture.failed(
-                        new OverloadedException(prefix + RUNNING_MAX + " requests are running. Retry later"));
+                : ZabFuture.failed(new OverloadedException(prefix + obstacle + ". Retry later"));
     }
 
-    private synchronized boolean tryStart(Runnable task) {
+    /** Returns why the task has not started, or null. */
+    private synchronized @Nullable String tryStart(Runnable task) {
         threads.removeIf(thread -> !thread.isAlive());
         if (threads.size() >= RUNNING_MAX) {
-            return false;
+            return RUNNING_MAX + " requests are running";
         }
-        Thread thread = Threads.daemon(scope.log().threadName("compare"), task);
         try {
+            Thread thread = Threads.daemon(scope.log().threadName("compare"), task);
             thread.start();
+            threads.add(thread);
+            return null;
         } catch (OutOfMemoryError noThread) {
-            return false;
+            return ThreadLimit.REACHED;
         }
-        return threads.add(thread);
     }
 
     /** Returns the threads that may still be running. They end when the node stops. */

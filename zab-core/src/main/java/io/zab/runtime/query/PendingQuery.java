@@ -3,9 +3,11 @@ package io.zab.runtime.query;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.NotAppliedException;
+import io.zab.OverloadedException;
 import io.zab.QueryView;
 import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.admission.RequestAdmission;
 import io.zab.runtime.mount.OpenViews;
@@ -95,8 +97,11 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
 
     private void enqueue() {
         try {
-            schedule(this::expire, deadlineNanos - System.nanoTime(), decided);
-            queries.workers.execute(this);
+            if (!ThreadLimit.tryStart(() -> schedule(this::expire, deadlineNanos - System.nanoTime(), decided))
+                    || !ThreadLimit.tryExecute(queries.workers, this)) {
+                throw new OverloadedException(
+                        RequestExceptions.NOT_READ + ThreadLimit.REACHED + " for the query. Retry later");
+            }
             decided.onCompletion(() -> {
                 if (!hasWorker) {
                     queries.workers.remove(this);
@@ -108,6 +113,7 @@ final class PendingQuery<T extends @Nullable Object> implements Runnable {
     }
 
     private void schedule(Runnable task, long nanos, ZabFuture<?> unless) {
+        queries.timer.prestartCoreThread(); // Otherwise a failed start would leave the task queued.
         Future<?> scheduled = queries.timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
         unless.onCompletion(() -> scheduled.cancel(false));
     }

@@ -1,6 +1,7 @@
 package io.zab.runtime.request;
 
 import io.zab.concurrent.StageExecutor;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.Threads;
@@ -16,6 +17,10 @@ public final class CallbackStages extends StageExecutor {
     private final Queue<ZabFuture<?>> watched = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger watchedCount = new AtomicInteger();
+    private final ThreadLimit threadLimit = new ThreadLimit();
+
+    /** Set while futures are watched, but no thread takes them. */
+    private volatile boolean lacksSpare;
 
     CallbackStages(Callbacks callbacks, NodeLog log) {
         this.callbacks = callbacks;
@@ -54,15 +59,35 @@ public final class CallbackStages extends StageExecutor {
     void watch(ZabFuture<?> future) {
         watched.add(future);
         if (watchedCount.getAndIncrement() == 0) {
-            try {
-                Threads.daemon(spareThreadName(), this::awaitWatched).start();
-            } catch (OutOfMemoryError noThread) {
-                // The executor still completes these futures. At a count of 0, the next one tries a new thread.
-                do {
-                    var unused = watched.remove();
-                } while (watchedCount.decrementAndGet() > 0);
+            startSpare();
+        }
+    }
+
+    private void startSpare() {
+        boolean started = false;
+        try {
+            started = threadLimit.attempt(
+                    () -> Threads.daemon(spareThreadName(), this::awaitWatched).start());
+        } finally {
+            if (!started) {
+                lacksSpare = true;
             }
         }
+    }
+
+    /** Starts the spare thread if that has failed, and a watched future still needs it. Once per round. */
+    public void retrySpare() {
+        if (!lacksSpare) {
+            return;
+        }
+        lacksSpare = false;
+        while (watched.element().isDone()) {
+            var unused = watched.remove();
+            if (watchedCount.decrementAndGet() == 0) {
+                return;
+            }
+        }
+        startSpare();
     }
 
     private void awaitWatched() {

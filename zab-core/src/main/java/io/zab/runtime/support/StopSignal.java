@@ -2,6 +2,7 @@ package io.zab.runtime.support;
 
 import io.zab.Reason;
 import io.zab.ZabException;
+import io.zab.concurrent.ThreadLimit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,13 @@ public final class StopSignal implements FatalErrorHandler {
 
     @Override
     public void stop(Reason reason, String what, @Nullable Throwable cause) {
-        if (cause instanceof OutOfMemoryError && reason != Reason.OUT_OF_MEMORY) {
+        if (reason != Reason.OUT_OF_MEMORY && ThreadLimit.isCause(cause)) {
+            stop(
+                    Reason.OUT_OF_MEMORY,
+                    ThreadLimit.REACHED + ". The data is intact. " + ThreadLimit.ADVICE
+                            + ", and restart the node. First detected here: " + what,
+                    cause);
+        } else if (cause instanceof OutOfMemoryError && reason != Reason.OUT_OF_MEMORY) {
             // The component that happened to allocate first is not to blame.
             stop(
                     Reason.OUT_OF_MEMORY,

@@ -1,6 +1,7 @@
 package io.zab.server.cli;
 
 import io.zab.StartException;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.embedded.internal.Advice;
 import io.zab.embedded.internal.Key;
 import io.zab.embedded.internal.Launcher;
@@ -102,7 +103,7 @@ abstract class ServingCommand extends Command {
     }
 
     /**
-     * Halts the JVM if a thread dies of {@link OutOfMemoryError}. The HTTP server's threads may be dead too, and a
+     * Halts the JVM if a thread dies of a full heap. The HTTP server's threads may be dead too, and a
      * process that holds its port without responding is worse than one that exits.
      */
     private void threadEnded(Thread thread, Throwable thrown) {
@@ -110,7 +111,8 @@ abstract class ServingCommand extends Command {
             terminal.err().println("thread " + thread.getName() + " died of an uncaught exception");
             thrown.printStackTrace(terminal.err());
         } finally {
-            if (thrown instanceof OutOfMemoryError) {
+            // A pool's thread that ends may fail to start its successor, and the pool tries again later.
+            if (thrown instanceof OutOfMemoryError && !ThreadLimit.isCause(thrown)) {
                 Runtime.getRuntime().halt(ExitStatus.FAILED);
             }
         }

@@ -1,13 +1,15 @@
 package io.zab.server.http;
 
+import io.zab.concurrent.ThreadLimit;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
@@ -30,7 +32,8 @@ final class Exchanges {
             Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kv-http-sweep"));
 
     /** Few threads build large responses, which bounds the memory that no budget has counted yet. */
-    private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, task -> daemon(task, "kv-http-work"));
+    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
+            WORKERS, WORKERS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, "kv-http-work"));
 
     private volatile Routes routes = Routes.NONE;
     private volatile Gate gate = Gate.OPEN;
@@ -50,8 +53,12 @@ final class Exchanges {
         return thread;
     }
 
-    /** Passes an error to the uncaught exception handler. Jetty and futures would only log it or swallow it. */
+    /** Passes a full heap's error to the uncaught exception handler. Jetty and futures would only log it or swallow it. */
     static void reportFatal(OutOfMemoryError error) {
+        if (ThreadLimit.isCause(error)) {
+            LOG.warn("a request has failed, because {}. {}", ThreadLimit.REACHED, ThreadLimit.ADVICE);
+            return;
+        }
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
     }
@@ -59,6 +66,9 @@ final class Exchanges {
     void serve(Routes served, Gate guard) {
         gate = guard;
         routes = served;
+        // No request may need a new thread, because the process may reach its limit. The JDK's timer needs one too.
+        workers.prestartAllCoreThreads();
+        var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.SECONDS);
         // A request that begins during a long gap cannot be overdue before its end.
         long idleMillis = Math.max(SWEEP_MILLIS, Math.min(1_000, bounds.stall().toMillis()));
         Periodic.loop(

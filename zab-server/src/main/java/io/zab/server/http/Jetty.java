@@ -1,9 +1,11 @@
 package io.zab.server.http;
 
+import io.zab.concurrent.ThreadLimit;
 import io.zab.server.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Configures, starts and stops Jetty. */
 final class Jetty {
+    /** Jetty keeps up to four for itself. The others serve the requests if the process can start no more. */
+    private static final int THREADS_MIN = 6;
+
     private static final int THREADS_MAX = 16;
     private static final int BACKLOG = 1_024;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
@@ -73,7 +78,13 @@ final class Jetty {
     }
 
     private static QueuedThreadPool threads() {
-        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 3) {
+        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN) {
+            /** The job is queued by now, so at the process's thread limit it waits for one of the other threads. */
+            @Override
+            protected void startThread() {
+                var unused = ThreadLimit.tryStart(super::startThread);
+            }
+
             @Override
             protected void runJob(Runnable job) {
                 try {
@@ -112,6 +123,8 @@ final class Jetty {
     void listen() throws IOException {
         try {
             server.start();
+            // This starts the timer's thread, which a process at its limit could not do for the first connection.
+            server.getScheduler().schedule(() -> {}, 0, TimeUnit.SECONDS);
         } catch (IOException e) {
             // Jetty's message repeats the address, and its cause has the reason.
             throw e.getCause() instanceof IOException reason ? reason : e;

@@ -57,22 +57,28 @@ final class Closing implements AutoCloseable {
     }
 
     private static boolean ends(Part part) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        part.close().run();
-                    } catch (RuntimeException e) {
-                        LOG.warn("could not close {}", part.what(), e);
-                    }
-                },
-                "close " + part.what());
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread;
+        try {
+            thread = new Thread(() -> close(part), "close " + part.what());
+            thread.setDaemon(true);
+            thread.start();
+        } catch (OutOfMemoryError noThread) {
+            close(part); // Only the part's own time limit applies.
+            return true;
+        }
         try {
             thread.join(part.atMost().toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return !thread.isAlive();
+    }
+
+    private static void close(Part part) {
+        try {
+            part.close().run();
+        } catch (RuntimeException e) {
+            LOG.warn("could not close {}", part.what(), e);
+        }
     }
 }

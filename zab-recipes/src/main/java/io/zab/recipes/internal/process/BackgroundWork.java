@@ -1,8 +1,12 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,17 @@ public interface BackgroundWork {
 
     /** Returns a wait that ends with the work or at the timeout, also if the node's scheduler has stopped. */
     static Runnable waitFor(CompletableFuture<Void> work, Duration timeout) {
-        return CompletableFuture.allOf(work).completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)::join;
+        // The JDK's completeOnTimeout may need a new thread.
+        long until = System.nanoTime() + timeout.toNanos();
+        return () -> Waiting.uninterruptibly(until, left -> {
+            try {
+                work.get(left, TimeUnit.NANOSECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                return false;
+            } catch (ExecutionException e) {
+                throw new CompletionException(e.getCause());
+            }
+        });
     }
 }

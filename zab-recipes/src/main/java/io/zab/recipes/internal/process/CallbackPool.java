@@ -2,10 +2,12 @@ package io.zab.recipes.internal.process;
 
 import io.zab.concurrent.BlockedCalls;
 import io.zab.concurrent.StageExecutor;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.recipes.Coordination;
 import io.zab.transport.Waiting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * completions then move to reserve threads. There are two reserves, and the future of a request that a stage makes
  * uses the other one, so blocked stages cannot occupy the threads that they wait for.
  *
+ * <p>At the process's thread limit, tasks stay queued for the threads that exist, and the timer thread tries to add more.
+ *
  * <p>An application's own executor is called from these threads, so it may block, reject or run a task directly. The
  * queue is bounded by the limits on operations, claims and work items.
  */
@@ -37,6 +41,7 @@ final class CallbackPool {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int THREADS_MAX = 256;
     private static final int RESERVE_THREADS_MAX = 64;
+    private static final long LIMIT_WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long IDLE_SECONDS = 10;
     private static final long CLOSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CLOSE_POLL_MILLIS = 1;
@@ -60,21 +65,24 @@ final class CallbackPool {
     private final ThreadPoolExecutor pool = newPool(THREADS_MAX);
     private final ThreadPoolExecutor internal = newPool(1);
     private final BlockedCalls blocked = new BlockedCalls();
+    private final ThreadLimit threadLimit = new ThreadLimit();
     private final Stages outer = new Stages();
     private final Stages nested = new Stages();
     private volatile String name = "zab-recipes-callback";
     private volatile boolean saturated;
+    private volatile boolean closed;
 
     // Confined to the timer thread.
     private long blockedCheckedAt = System.nanoTime();
     private long checkedAt = System.nanoTime();
+    private long warnOfLimitAt = System.nanoTime();
 
     private final class Stages extends StageExecutor {
         final ThreadPoolExecutor reserve = newPool(RESERVE_THREADS_MAX);
 
         @Override
         public void execute(Runnable completion) {
-            (saturated ? reserve : pool).execute(new Task(completion, this));
+            submitPreferringReserve(saturated ? this : null, new Task(completion, this));
             renewWatch();
         }
 
@@ -168,16 +176,51 @@ final class CallbackPool {
 
     private Thread newThread(Runnable body) {
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        Thread thread = new Thread(body, name);
+        Thread thread = new Thread(body, name) {
+            @Override
+            public synchronized void start() {
+                threads.add(this);
+                try {
+                    super.start();
+                } catch (OutOfMemoryError e) {
+                    threads.remove(this);
+                    throw e;
+                }
+            }
+        };
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((dead, failure) -> onFailure.accept(failure));
-        threads.add(thread);
+        thread.setUncaughtExceptionHandler((dead, failure) -> {
+            // An ending thread starts its successor if a task has just arrived.
+            if (!ThreadLimit.isCause(failure)) {
+                onFailure.accept(failure);
+            }
+        });
         return thread;
+    }
+
+    /** Queues a task, even if the pool has no thread yet. */
+    private void submit(ThreadPoolExecutor target, Runnable task) {
+        target.getQueue().add(task);
+        var unused = addThread(target);
+    }
+
+    /** Returns false, and drops the task, if the pool has no thread and can start none. */
+    private boolean trySubmit(ThreadPoolExecutor target, Runnable task) {
+        target.getQueue().add(task);
+        return addThread(target) || target.getPoolSize() > 0 || !target.remove(task);
+    }
+
+    /** Starts a thread if the pool is below its core size. Returns false at the thread limit. */
+    private boolean addThread(ThreadPoolExecutor target) {
+        // After close, no timer would repeat an attempt that was left out.
+        return closed
+                ? ThreadLimit.tryStart(target::prestartCoreThread)
+                : threadLimit.attempt(target::prestartCoreThread);
     }
 
     /** Runs a listener. */
     void execute(Runnable callback) {
-        pool.execute(new Task(callback, null));
+        submit(pool, new Task(callback, null));
         renewWatch();
     }
 
@@ -190,7 +233,15 @@ final class CallbackPool {
 
     /** Runs a short task of the recipes on a thread that callbacks cannot occupy. */
     void executeInternal(Runnable task) {
-        internal.execute(task);
+        if (!tryExecuteInternal(task)) {
+            submit(internal, task);
+            renewWatch();
+        }
+    }
+
+    /** Like {@link #executeInternal}, but returns false if the task would have to wait for the end of a thread shortage. */
+    boolean tryExecuteInternal(Runnable task) {
+        return trySubmit(internal, task);
     }
 
     /** Returns the executor for the future of a request that the calling thread makes. */
@@ -223,7 +274,12 @@ final class CallbackPool {
             return STALL_NANOS;
         }
         checkedAt = now;
-        pools().forEach(each -> growIfStalled(each, now));
+        for (ThreadPoolExecutor each : pools()) {
+            if (!growIfStalled(each, now) && now - warnOfLimitAt >= 0) {
+                warnOfLimitAt = now + LIMIT_WARNING_NANOS;
+                LOG.warn("Recipe callbacks wait, because {}. {}", ThreadLimit.REACHED, ThreadLimit.ADVICE);
+            }
+        }
         saturated = pool.getActiveCount() >= THREADS_MAX;
         if (saturated) {
             moveCompletionsToReserves();
@@ -234,22 +290,47 @@ final class CallbackPool {
         return idle && watch.compareAndSet(Watch.ON, Watch.OFF) ? Long.MAX_VALUE : STALL_NANOS;
     }
 
-    private static void growIfStalled(ThreadPoolExecutor pool, long now) {
+    /** Returns false if the pool needs a thread that the process cannot start. */
+    private boolean growIfStalled(ThreadPoolExecutor pool, long now) {
         int size = pool.getPoolSize();
+        if (size == 0 && !pool.getQueue().isEmpty()) {
+            return addThread(pool);
+        }
         if (pool.getQueue().peek() instanceof Task oldest && now - oldest.queuedAt >= STALL_NANOS) {
             if (pool.getActiveCount() >= size) {
-                pool.setCorePoolSize(Math.min(pool.getMaximumPoolSize(), Math.max(1, 2 * size)));
+                return threadLimit.attempt(() -> {
+                    pool.setCorePoolSize(Math.min(pool.getMaximumPoolSize(), Math.max(1, 2 * size)));
+                    pool.prestartCoreThread(); // A failed attempt has raised the size without the threads.
+                });
             }
         } else if (pool.getCorePoolSize() > 1) {
             pool.setCorePoolSize(1);
         }
+        return true;
     }
 
     private void moveCompletionsToReserves() {
         List<Runnable> queued = new ArrayList<>();
         pool.getQueue().drainTo(queued);
         for (Runnable each : queued) {
-            (each instanceof Task task && task.stages != null ? task.stages.reserve : pool).execute(each);
+            submitPreferringReserve(each instanceof Task task ? task.stages : null, each);
+        }
+    }
+
+    private void submitPreferringReserve(@Nullable Stages stages, Runnable task) {
+        if (stages == null || !trySubmit(stages.reserve, task)) {
+            submit(pool, task);
+        }
+    }
+
+    /** Runs the tasks of the pools that have no thread and can start none. The timer thread calls this last. */
+    void runStrandedTasks() {
+        for (ThreadPoolExecutor each : pools()) {
+            while (!each.getQueue().isEmpty()
+                    && !ThreadLimit.tryStart(each::prestartCoreThread)
+                    && each.getPoolSize() == 0) {
+                Optional.ofNullable(each.getQueue().poll()).ifPresent(Runnable::run);
+            }
         }
     }
 
@@ -259,18 +340,22 @@ final class CallbackPool {
      * down next. Callbacks submitted after this call still run.
      */
     void close() {
+        closed = true;
         for (ThreadPoolExecutor each : pools()) {
-            each.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
-            each.allowCoreThreadTimeOut(true);
             // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
-            each.setCorePoolSize(each.getMaximumPoolSize());
+            var unused = ThreadLimit.tryStart(() -> each.setCorePoolSize(each.getMaximumPoolSize()));
         }
         saturated = true;
         moveCompletionsToReserves();
+        // The threads may end only now, because at the thread limit they would get no successors.
+        for (ThreadPoolExecutor each : pools()) {
+            each.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+            each.allowCoreThreadTimeOut(true);
+        }
         long until = System.nanoTime() + CLOSE_STEP_NANOS;
         awaitThreads(until);
         Waiting.uninterruptibly(until, this::awaitExecutor);
-        handedOver.forEach(task -> (task.stages == null ? pool : task.stages.reserve).execute(task::callUnlessBegun));
+        handedOver.forEach(task -> submitPreferringReserve(task.stages, task::callUnlessBegun));
         awaitThreads(until + CLOSE_STEP_NANOS);
     }
 

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process;
 
+import io.zab.concurrent.ThreadLimit;
 import io.zab.recipes.internal.format.FailureText;
 import io.zab.transport.Waiting;
 import java.io.IOException;
@@ -20,7 +21,7 @@ public final class LocalProcess {
 
     static {
         LOOKUP.setDaemon(true);
-        LOOKUP.start();
+        var unused = ThreadLimit.tryStart(LOOKUP::start); // An error here would make the class unusable for good.
     }
 
     private LocalProcess() {}

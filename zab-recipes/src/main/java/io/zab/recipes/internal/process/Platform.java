@@ -22,6 +22,12 @@ public interface Platform {
         dispatch(task);
     }
 
+    /** Like {@link #dispatchInternal}, but returns false instead of waiting if the process is at its thread limit. */
+    default boolean tryDispatchInternal(Runnable task) {
+        dispatchInternal(task);
+        return true;
+    }
+
     /** Returns the executor for the future of a request that the calling thread makes. Any thread. */
     StageExecutor stageExecutor();
 

@@ -79,16 +79,21 @@ public abstract class RecipeThreads implements Platform {
         callbacks.executeInternal(task);
     }
 
+    @Override
+    public boolean tryDispatchInternal(Runnable task) {
+        return callbacks.tryExecuteInternal(task);
+    }
+
     /** A woken thread may overtake the caller every time. So a caller with a deep stack gets time to add its stage. */
     @Override
     public void deferRejection(Runnable report) {
-        if (StackWalker.getInstance().walk(Stream::count) < DEEP_STACK_FRAMES) {
+        boolean deferred = StackWalker.getInstance().walk(Stream::count) >= DEEP_STACK_FRAMES
+                && tryDispatchInternal(() -> {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                    post(report);
+                });
+        if (!deferred) {
             post(report);
-        } else {
-            dispatchInternal(() -> {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-                post(report);
-            });
         }
     }
 
@@ -112,10 +117,12 @@ public abstract class RecipeThreads implements Platform {
 
     protected void post(Runnable event) {
         inbox.add(event);
-        if (stopped) {
-            callbacks.executeInternal(this::drainInbox);
-        } else {
+        if (!stopped) {
             wakeUp();
+        } else if (Thread.holdsLock(process())) {
+            dispatchInternal(this::drainInbox);
+        } else if (!tryDispatchInternal(this::drainInbox)) {
+            drainInbox();
         }
     }
 
@@ -162,6 +169,8 @@ public abstract class RecipeThreads implements Platform {
             }
             Thread.interrupted();
         }
+        drainInbox();
+        callbacks.runStrandedTasks();
     }
 
     // ---- Start and end

@@ -405,6 +405,11 @@ public final class RemoteHost implements RecipeHost {
     }
 
     @Override
+    public boolean tryDispatchInternal(Runnable task) {
+        return platform.tryDispatchInternal(task);
+    }
+
+    @Override
     public StageExecutor stageExecutor() {
         return platform.stageExecutor();
     }

@@ -1,6 +1,7 @@
 package io.zab.server.zookeeper.export;
 
 import io.zab.Zxid;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
@@ -78,6 +79,9 @@ public final class ExportBackCommand extends Command {
         try {
             return ZkTreeReader.read(source);
         } catch (OutOfMemoryError e) {
+            if (ThreadLimit.isCause(e)) {
+                throw new ExportException(ThreadLimit.REACHED, ThreadLimit.ADVICE);
+            }
             throw new ExportException("the tree does not fit the heap", "Run java with the -Xmx that the node had");
         }
     }

@@ -1,5 +1,6 @@
 package io.zab.server.zookeeper.export;
 
+import io.zab.concurrent.ThreadLimit;
 import io.zab.zookeeper.ZkTreeWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,9 @@ final class TreeExport {
             source.requireStopped();
             throw e;
         } catch (OutOfMemoryError e) {
+            if (ThreadLimit.isCause(e)) {
+                throw new ExportException(ThreadLimit.REACHED, ThreadLimit.ADVICE);
+            }
             throw new ExportException(
                     "the tree does not fit the heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB",
                     "Run java with the -Xmx that ZooKeeper had");

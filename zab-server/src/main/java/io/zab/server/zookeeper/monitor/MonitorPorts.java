@@ -71,6 +71,7 @@ public record MonitorPorts(
             thread.setDaemon(true);
             return thread;
         });
+        lists.execute(() -> {}); // Starts the thread, which a process at its limit could not do later.
         runtime.closeLast("the admin commands", Duration.ofMillis(10), lists::shutdownNow);
         return Stream.of(commandPath, commandPath + "/{name}")
                 .map(path -> new Route("GET", path, Need.READ, (request, threads) -> {

@@ -211,7 +211,7 @@ final class Pipeline {
             onLoginStep(xid, logins.evaluate(token));
         } else if (!server.host()
                 .tryBlocking(token.length, () -> logins.evaluate(token), step -> onLoginStep(xid, step))) {
-            connection.refuse("too many Kerberos logins are waiting");
+            connection.refuse("too many Kerberos logins are waiting, or no thread is available for them");
         }
     }
 

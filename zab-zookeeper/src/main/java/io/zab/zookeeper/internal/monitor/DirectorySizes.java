@@ -1,5 +1,6 @@
 package io.zab.zookeeper.internal.monitor;
 
+import io.zab.concurrent.ThreadLimit;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -22,20 +23,24 @@ final class DirectorySizes {
         this.last = measure();
     }
 
-    /** Returns the previous sizes if the disk does not answer at once. Only the server's thread may call it. */
+    /** Returns the previous sizes if the disk does not answer at once, or no thread is available. Only the server's thread may call it. */
     Sizes get() {
         if (measuring == null || (!measuring.isAlive() && System.nanoTime() - startedAt >= INTERVAL_NANOS)) {
             startedAt = System.nanoTime();
-            measuring = new Thread(() -> last = measure(), "zab-zookeeper-dirs");
-            measuring.setDaemon(true);
-            measuring.start();
-            try {
-                measuring.join(WAIT_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            var unused = ThreadLimit.tryStart(this::measureInBackground);
         }
         return last;
+    }
+
+    private void measureInBackground() {
+        measuring = new Thread(() -> last = measure(), "zab-zookeeper-dirs");
+        measuring.setDaemon(true);
+        measuring.start();
+        try {
+            measuring.join(WAIT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private Sizes measure() {

@@ -7,12 +7,12 @@ import io.zab.OverloadedException;
 import io.zab.PayloadTooLargeException;
 import io.zab.PeerId;
 import io.zab.StorageLowException;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.session.Timing;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,8 +35,8 @@ final class NodeHost implements Host {
     private final SecureRandom random = new SecureRandom();
     private final Semaphore workBytes = new Semaphore(WORK_BYTES_MAX);
     /** Its thread ends when it is idle, so it needs no shutdown. */
-    private final Executor worker = new ThreadPoolExecutor(
-            0,
+    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
+            1,
             1,
             1,
             TimeUnit.SECONDS,
@@ -54,6 +54,7 @@ final class NodeHost implements Host {
         this.inbox = inbox;
         this.timing = timing;
         this.onCapacity = onCapacity;
+        worker.allowCoreThreadTimeOut(true);
     }
 
     @Override
@@ -66,7 +67,7 @@ final class NodeHost implements Host {
         if (!workBytes.tryAcquire(TASK_BYTES + bytes)) {
             return false;
         }
-        worker.execute(() -> {
+        boolean taken = ThreadLimit.tryExecute(worker, () -> {
             try {
                 T result = work.get();
                 inbox.addTask(() -> done.accept(result));
@@ -74,7 +75,10 @@ final class NodeHost implements Host {
                 workBytes.release(TASK_BYTES + bytes);
             }
         });
-        return true;
+        if (!taken) {
+            workBytes.release(TASK_BYTES + bytes);
+        }
+        return taken;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.zab.StartException;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.zookeeper.ZkServer;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -116,10 +117,17 @@ final class Ports {
         return new InetSocketAddress(address.getAddress(), local.getPort());
     }
 
+    /** At the process's thread limit, a short delay of the other clients is better than a refused one. */
+    private void executeTls(Runnable task) {
+        if (!ThreadLimit.tryExecute(tlsTasks, task)) {
+            task.run();
+        }
+    }
+
     private void checkCertificate(ClientPorts.Secure secure) {
         try {
             SSLContext context = Objects.requireNonNull(secure.context().get());
-            tlsTasks.execute(() -> certificate.check(context, Instant.now()));
+            executeTls(() -> certificate.check(context, Instant.now()));
         } catch (RuntimeException e) {
             // The next connection reports an unusable context.
             LOG.debug("Skipped a check of the certificate for ZooKeeper clients", e);
@@ -175,7 +183,7 @@ final class Ports {
     private boolean startTls(SocketChannel socket, ClientPorts.Secure secure, SocketHandler handler) {
         SslHandler tls;
         try {
-            tls = new SslHandler(newEngine(secure), tlsTasks);
+            tls = new SslHandler(newEngine(secure), this::executeTls);
         } catch (RuntimeException e) {
             loop.frontend()
                     .warn("Closed the ZooKeeper connection from " + handler.remoteAddress()

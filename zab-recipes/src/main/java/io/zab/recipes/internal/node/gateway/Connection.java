@@ -222,12 +222,14 @@ final class Connection implements Gateway.Accepted {
     /** Adds the largest user in the client's own namespace to a refusal for memory. The search needs no monitor. */
     private void explain(@Nullable Object result, Consumer<@Nullable Object> then) {
         String namespace = caller().hello().application().namespace();
-        if (result instanceof Refusal refusal && refusal.cause() == Refusal.Cause.MEMORY && !namespace.isEmpty()) {
-            process.host().dispatchInternal(() -> {
-                Refusal explained = gateway.largestUser.explain(refusal, namespace);
-                process.runLocked(() -> then.accept(explained));
-            });
-        } else {
+        boolean searching = result instanceof Refusal refusal
+                && refusal.cause() == Refusal.Cause.MEMORY
+                && !namespace.isEmpty()
+                && process.host().tryDispatchInternal(() -> {
+                    Refusal explained = gateway.largestUser.explain(refusal, namespace);
+                    process.runLocked(() -> then.accept(explained));
+                });
+        if (!searching) {
             then.accept(result);
         }
     }

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.process.job;
 
+import io.zab.concurrent.ThreadLimit;
 import io.zab.recipes.internal.format.Checks;
 import io.zab.recipes.internal.format.JobRow;
 import io.zab.recipes.internal.format.Namespace;
@@ -14,6 +15,7 @@ import io.zab.recipes.job.JobTask;
 import io.zab.recipes.job.Schedule;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** One job with its schedule. Any thread. */
@@ -52,7 +54,12 @@ public final class JobHandle extends ControlHandle implements Job {
                 namespace.local(name),
                 task,
                 options.threadFactory().orElse(Thread::new),
-                process.host()::dispatchInternal);
+                start -> {
+                    // The run is given back, so that another node can take it.
+                    if (!process.host().tryDispatchInternal(start)) {
+                        throw new RejectedExecutionException(ThreadLimit.REACHED);
+                    }
+                });
         return launchWith(threads);
     }
 
