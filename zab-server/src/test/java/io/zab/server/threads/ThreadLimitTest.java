@@ -138,8 +138,8 @@ class ThreadLimitTest {
         CompletableFuture<Boolean> lost = hold.lost().thenApply(any -> true);
         CompletableFuture<Boolean> failed = zab.lock("billing").acquire().handle((any, failure) -> failure != null);
         CountDownLatch ended = new CountDownLatch(2);
-        var unused = lost.thenRun(ended::countDown);
-        var alsoUnused = failed.thenRun(ended::countDown);
+        var unusedLoss = lost.thenRun(ended::countDown);
+        var unusedFailure = failed.thenRun(ended::countDown);
 
         zab.close();
 
