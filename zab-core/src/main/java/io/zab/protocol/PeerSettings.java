@@ -99,6 +99,11 @@ public record PeerSettings(
         public Duration applyStall() {
             return Duration.ofNanos(3 * diskStall.toNanos());
         }
+
+        /** How long a step of a transfer may take on a poor link, where a few retransmissions would use up {@code handOver}. */
+        public Duration handOverMax() {
+            return Duration.ofNanos(8 * handOver.toNanos());
+        }
     }
 
     /**

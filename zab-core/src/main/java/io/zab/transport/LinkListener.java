@@ -47,6 +47,14 @@ public interface LinkListener {
      */
     void heard(PeerId from, long link);
 
+    /**
+     * Returns whether this listener knows {@link Message.TimedPing}. A node's own does, and a listener that wraps it should pass
+     * this call on. The built-in endpoints {@linkplain Endpoint#carriesTimedPings carry} that message only if this is true.
+     */
+    default boolean acceptsTimedPings() {
+        return false;
+    }
+
     /** Called for each note from {@link Endpoint#sendNote}. */
     default void note(PeerId from, long link, byte[] note) {}
 

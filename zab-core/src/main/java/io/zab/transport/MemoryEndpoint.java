@@ -64,7 +64,7 @@ final class MemoryEndpoint implements Endpoint {
 
     @Override
     public boolean carriesTimedPings() {
-        return true;
+        return listener.acceptsTimedPings();
     }
 
     @Override

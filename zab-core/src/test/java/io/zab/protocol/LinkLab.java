@@ -104,6 +104,11 @@ public final class LinkLab {
         cluster.disconnect(PeerId.of(a), PeerId.of(b));
     }
 
+    public void reconnect(int a, int b) {
+        cut(a, b);
+        cluster.connect(PeerId.of(a), PeerId.of(b));
+    }
+
     /** Lets a node run for 100 ms at a time, as under a CPU quota. */
     public void starve(int id, int pauseMillis) {
         IntPredicate before = cluster.paused;

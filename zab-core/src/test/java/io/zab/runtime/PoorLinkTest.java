@@ -107,11 +107,48 @@ class PoorLinkTest {
         }
     }
 
+    @Test
+    void transportThatWrapsOnlyTheListenerGetsNoTimedPing() throws Exception {
+        List<Message> received = new CopyOnWriteArrayList<>();
+        try (RuntimeCluster cluster = new RuntimeCluster("listener", 3)) {
+            Transport inner = cluster.network.transport(1);
+            cluster.start(
+                    1,
+                    node -> node.transport(new Transport() {
+                        @Override
+                        public Endpoint open(
+                                Supplier<Hello> hello,
+                                SortedMap<PeerId, PeerAddress> addresses,
+                                LinkListener listener) {
+                            return inner.open(hello, addresses, new TappedListener(listener, false, received::add));
+                        }
+
+                        @Override
+                        public void close() {
+                            inner.close();
+                        }
+                    }));
+            cluster.start(2);
+            cluster.start(3);
+            cluster.awaitAllReady();
+
+            cluster.await(
+                    "pings",
+                    () -> received.stream().filter(PoorLinkTest::isPing).count() >= 40);
+
+            assertThat(received).doesNotHaveAnyElementsOfTypes(Message.TimedPing.class);
+        }
+    }
+
+    private static boolean isPing(Message message) {
+        return message instanceof Message.LinkPing || message instanceof Message.TimedPing;
+    }
+
     /** Reports each message that a node sends or receives. It passes notes on, like a complete transport of 0.12.0. */
     private record Tapped(Transport inner, boolean timed, Consumer<Message> tap) implements Transport {
         @Override
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-            Endpoint endpoint = inner.open(hello, addresses, new TappedListener(listener, tap));
+            Endpoint endpoint = inner.open(hello, addresses, new TappedListener(listener, true, tap));
             return new Endpoint() {
                 @Override
                 public void send(PeerId to, long link, Message message) {
@@ -147,7 +184,12 @@ class PoorLinkTest {
         }
     }
 
-    private record TappedListener(LinkListener inner, Consumer<Message> tap) implements LinkListener {
+    private record TappedListener(LinkListener inner, boolean timed, Consumer<Message> tap) implements LinkListener {
+        @Override
+        public boolean acceptsTimedPings() {
+            return timed || LinkListener.super.acceptsTimedPings();
+        }
+
         @Override
         public void linkUp(long link, Hello hello) {
             inner.linkUp(link, hello);

@@ -2,6 +2,7 @@ package io.zab.protocol.leader;
 
 import io.zab.PeerId;
 import io.zab.protocol.state.LinkQuality;
+import io.zab.protocol.state.Links;
 import io.zab.protocol.state.PeerContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,8 @@ import java.util.TreeSet;
  * Transfers leadership from a leader with a poor link to a voter whose links are clearly better (rule L13). It affects only
  * liveness.
  *
- * <p>Invariant: the target's clean links form a quorum, lead to every follower that the leader can serve, and reach more
- * voters than the leader does. So no follower is worse off afterwards.
+ * <p>Invariant: the target's clean links form a quorum. They lead to every voter to which the leader's link mostly works, and
+ * to at least one more. The target also hears every voter that the leader hears, so the transfer cuts no follower off.
  */
 final class LeaderLinkCheck {
     /** An attempt may pause the writes, so the next one waits this many periods. */
@@ -60,6 +61,7 @@ final class LeaderLinkCheck {
             reached.retainAll(voters);
             if (reached.size() >= most
                     && reached.containsAll(served)
+                    && hearsAllThatThisPeerHears(voter, voters)
                     && context.membership().isQuorum(reached)) {
                 if (reached.size() > most) {
                     most = reached.size();
@@ -69,5 +71,14 @@ final class LeaderLinkCheck {
             }
         }
         return best;
+    }
+
+    /** A follower on a poor link is served slowly, which is still better than not at all. */
+    private boolean hearsAllThatThisPeerHears(PeerId target, SortedSet<PeerId> voters) {
+        Links.Link link = context.links.to(target);
+        SortedSet<PeerId> theirs = link == null ? null : link.heardByRemote();
+        return theirs != null
+                && context.links.recentlyHeard(context.protocolNanos()).stream()
+                        .allMatch(peer -> peer.equals(target) || !voters.contains(peer) || theirs.contains(peer));
     }
 }

@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * transfer affects only liveness: the successor runs discovery like any leader.
  */
 final class LeaderTransfer {
-    /** On a poor link, a step gets this many transfer timeouts, because a few retransmissions would use up one. */
-    private static final int POOR_LINK_TIMEOUTS = 8;
-
     /** On a slow link, a step of a requested transfer gets this many round trips. It needs one, or two if the window is full. */
     private static final int STEP_ROUND_TRIPS = 3;
 
@@ -224,7 +221,7 @@ final class LeaderTransfer {
         if (!forPoorLinks && (requests.isEmpty() || context.driver.links() == DriverSettings.LinkPolicy.IGNORE)) {
             return timeout;
         }
-        long longest = POOR_LINK_TIMEOUTS * timeout;
+        long longest = context.settings.timings().handOverMax().toNanos();
         if (forPoorLinks || context.linkQuality.poor().contains(to.peer)) {
             return longest;
         }

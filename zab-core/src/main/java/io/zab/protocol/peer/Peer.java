@@ -364,10 +364,16 @@ public final class Peer {
                 "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
     }
 
-    /** Returns how long a transfer may take: catching up, draining, and establishing the target. */
+    /**
+     * Returns how long a transfer may take: catching up, draining, and establishing the target. It allows for longer steps only
+     * if this peer has a poor link, so that a leader that hangs is given up as early as ever.
+     */
     public long transferNanosMax() {
         PeerSettings.Timings timings = context.settings.timings();
-        return 3 * timings.handOver().toNanos() + timings.followerTimeout().toNanos();
+        long steps = poorLinks().isEmpty()
+                ? 3 * timings.handOver().toNanos()
+                : 4 * timings.handOverMax().toNanos();
+        return steps + timings.followerTimeout().toNanos();
     }
 
     /** Begins a leadership transfer if this peer leads and a candidate is no less healthy. Returns the target, or null. */

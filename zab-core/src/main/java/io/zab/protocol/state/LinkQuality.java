@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A voter offers to lead by reporting its clean links. Invariant: one that has given way reports none until the leader's
  * links have been as good as its own for {@value #COOL_DOWN_PERIODS} periods. So trouble that follows the leadership moves it
- * at most once per voter.
+ * at most once per voter, unless an election brings it back.
  */
 public final class LinkQuality {
     /** Shorter delays come from schedulers and CPU quotas. */
@@ -45,6 +45,10 @@ public final class LinkQuality {
         long bad;
         long badThroughLink;
         long periods;
+
+        /** It outlives a connection, or a reconnect would turn a delay into distance. Null before the first timed ping. */
+        @Nullable
+        PingTimer timer;
     }
 
     private final PeerContext context;
@@ -95,11 +99,11 @@ public final class LinkQuality {
             return;
         }
         long transit = context.realNanos() - ping.sentNanos();
-        if (link.pingTimer == null) {
-            link.pingTimer = new PingTimer(transit);
+        if (grade.timer == null || !grade.timer.sender.equals(link.boot)) {
+            grade.timer = new PingTimer(link.boot, transit);
         }
         // TCP delivers a lost ping with the next one at the earliest, so the limit is just below their distance.
-        boolean late = link.pingTimer.record(transit) > unitNanos * 9 / 10 && !hasJustPaused();
+        boolean late = grade.timer.record(transit) > unitNanos * 9 / 10 && !hasJustPaused();
         link.sawLatePing |= late;
         link.cleanAtRemote = ping.clean();
         if (late || ping.sawLate()) {
@@ -146,29 +150,28 @@ public final class LinkQuality {
             busyUntilPeriod = periods + POOR_PERIODS;
         }
         deliveredBytes = 0;
-        grades.forEach((peer, grade) -> {
+        grades.values().forEach(grade -> {
             grade.bad <<= 1;
             grade.badThroughLink <<= 1;
             grade.periods++;
-            Links.Link link = context.links.to(peer);
-            if (link != null && link.pingTimer != null) {
-                link.pingTimer.endPeriod();
+            if (grade.timer != null) {
+                grade.timer.endPeriod();
             }
         });
         poor = select((peer, grade) -> countLast(POOR_PERIODS, grade.badThroughLink) >= POOR_BAD_MIN);
         // A process that has just started has no bad periods either, so it must first watch as long as a poor link
         // needs.
         clean = select((peer, grade) ->
-                isTimed(peer) && grade.periods >= POOR_PERIODS && countLast(CLEAN_PERIODS, grade.bad) <= 1);
+                isTimed(peer, grade) && grade.periods >= POOR_PERIODS && countLast(CLEAN_PERIODS, grade.bad) <= 1);
     }
 
     private boolean isWorseConnected(PeerId other) {
         return !other.equals(context.self) && cleanLinksOf(other).size() < clean.size();
     }
 
-    private boolean isTimed(PeerId peer) {
+    private boolean isTimed(PeerId peer, Grade grade) {
         Links.Link link = context.links.to(peer);
-        return link != null && link.pingTimer != null;
+        return link != null && grade.timer != null && grade.timer.sender.equals(link.boot);
     }
 
     private static int countLast(int periods, long mask) {

@@ -2,6 +2,7 @@ package io.zab.protocol.state;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.message.BootId;
 import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.PeerState;
@@ -20,6 +21,7 @@ public final class Links {
         public final PeerId peer;
         public final long number;
         public final StorageId storage;
+        final BootId boot;
         /** The lower of the two peers' feature levels. */
         final int level;
         /** The peers in the other side's settings. */
@@ -55,10 +57,6 @@ public final class Links {
         /** Whether both ends can handle a {@code TimedPing}. */
         boolean carriesTimedPings;
 
-        /** Null until the first timed ping has arrived. */
-        @Nullable
-        PingTimer pingTimer;
-
         /** Whether a late ping has arrived that this peer has not reported yet. */
         boolean sawLatePing;
 
@@ -69,6 +67,7 @@ public final class Links {
             this.peer = peer;
             this.number = number;
             this.storage = opening.storage();
+            this.boot = opening.boot();
             this.level = level;
             this.listed = listed;
             this.listens = listed.contains(peer);

@@ -1,9 +1,10 @@
 package io.zab.protocol.state;
 
+import io.zab.message.BootId;
 import java.util.Arrays;
 
 /**
- * Measures how much longer a ping took than the fastest recent one on its link. A ping's arrival time minus its sending
+ * Measures how much longer a ping took than the fastest recent one of the same process. A ping's arrival time minus its sending
  * time includes the distance and the difference between the two clocks, and that comparison removes both.
  */
 final class PingTimer {
@@ -16,11 +17,15 @@ final class PingTimer {
     /** The shortest transit of each period, relative to {@link #firstTransit} because the clocks have arbitrary origins. */
     private final long[] fastest = new long[WINDOW_PERIODS];
 
+    /** The process whose clock the pings show. */
+    final BootId sender;
+
     private final long firstTransit;
     private int current;
     private long fastestOfAll;
 
-    PingTimer(long firstTransit) {
+    PingTimer(BootId sender, long firstTransit) {
+        this.sender = sender;
         this.firstTransit = firstTransit;
         Arrays.fill(fastest, Long.MAX_VALUE);
     }

@@ -11,6 +11,8 @@ import io.zab.protocol.DriverSettings.LinkPolicy;
 import io.zab.protocol.LinkLab;
 import io.zab.protocol.LocalCluster;
 import io.zab.protocol.TestChange;
+import io.zab.protocol.peer.Peer;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -160,6 +162,32 @@ class LeaderLinkCheckTest {
         lab.run(30);
 
         assertThat(lab.poorLinksOf(lab.first)).containsExactly(others.get(2), others.get(3));
+        assertThat(transfers(lab)).isZero();
+    }
+
+    @Test
+    void slowLeaderStaysIfEveryOtherVoterIsCutFromAFollower() {
+        LinkLab lab = lab(5);
+        List<Integer> others = lab.others();
+        lab.cut(others.get(0), others.get(1));
+        lab.cut(others.get(2), others.get(3));
+        lab.delay(around(lab.first), 150);
+
+        lab.run(30);
+
+        assertThat(transfers(lab)).isZero();
+        assertServesEverywhere(lab);
+    }
+
+    @Test
+    void reconnectDoesNotMakeOneOfTheEquallyDelayedLinksClean() {
+        LinkLab lab = lab(3);
+        lab.delay(all(), 150);
+        lab.run(15);
+
+        lab.reconnect(lab.others().get(0), lab.others().get(1));
+        lab.run(40);
+
         assertThat(transfers(lab)).isZero();
     }
 
@@ -325,6 +353,18 @@ class LeaderLinkCheckTest {
 
             assertThat(lab.cluster.node(lab.first).transferred).containsExactly(target + " leads");
         }
+    }
+
+    @Test
+    void followerAllowsForTheLongerStepsOnlyIfItHasAPoorLink() {
+        LinkLab lab = new LinkLab(3);
+        Peer follower = lab.cluster.node(lab.others().get(0)).peer;
+        assertThat(Duration.ofNanos(follower.transferNanosMax())).hasMillis(1_900);
+
+        lab.delay(all(), 350);
+        lab.run(10);
+
+        assertThat(Duration.ofNanos(follower.transferNanosMax())).isGreaterThan(Duration.ofMillis(3 * 8 * 300));
     }
 
     @Test

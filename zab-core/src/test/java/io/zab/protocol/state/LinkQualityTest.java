@@ -79,6 +79,16 @@ class LinkQualityTest {
     }
 
     @Test
+    void reconnectDoesNotHideADelay() {
+        lab.delay(between(1, 2), 300);
+        lab.run(3);
+        lab.reconnect(1, 2);
+        lab.run(20);
+
+        assertOnlyLinkBetweenOneAndTwoIsPoor();
+    }
+
+    @Test
     void linkThatIsSlowFromItsStartIsNotPoor() {
         lab.delay(around(1), 200);
         lab.cluster.restart(lab.cluster.node(1));

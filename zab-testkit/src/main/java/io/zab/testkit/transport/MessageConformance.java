@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Conformance tests for message delivery: complete, in order and unchanged. */
@@ -46,6 +47,22 @@ abstract class MessageConformance extends LinkConformance {
 
         List<LinkEvent.Received> received = two.atLeast(sent.size(), LinkEvent.Received.class);
         assertEquals(sent, received.stream().map(LinkEvent.Received::message).toList());
+    }
+
+    @Test
+    void pingArrivesAsAnEqualValueAndIsTimedIfBothEndpointsCarryThat() {
+        TestPeer one = open(1);
+        TestPeer two = open(2);
+        one.link(2);
+        two.link(1);
+        TreeSet<PeerId> heard = new TreeSet<>(List.of(PeerId.of(2), PeerId.of(3)));
+        Message ping = one.endpoint().carriesTimedPings() && two.endpoint().carriesTimedPings()
+                ? new Message.TimedPing(heard, -17, true, new TreeSet<>(List.of(PeerId.of(3))))
+                : new Message.LinkPing(heard);
+
+        one.send(2, ping);
+
+        assertEquals(ping, two.atLeast(1, LinkEvent.Received.class).get(0).message());
     }
 
     @Test

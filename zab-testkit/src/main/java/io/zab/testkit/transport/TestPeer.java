@@ -208,6 +208,11 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     }
 
     @Override
+    public boolean acceptsTimedPings() {
+        return true;
+    }
+
+    @Override
     public void heard(PeerId from, long link) {
         enter(link);
         mustBeUp(from, link, "heard()");
