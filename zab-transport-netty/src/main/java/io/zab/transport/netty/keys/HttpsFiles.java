@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -51,7 +52,8 @@ public final class HttpsFiles {
         Instant now = Instant.now();
         List<X509Certificate> certificates = PemFiles.certificates(chain);
         ChainChoice choice = new ChainChoice(certificates, List.of(), now);
-        OwnCertificate own = OwnCertificate.match(PemFiles.privateKey(key), key, certificates, chain, leaves -> {
+        PrivateKey privateKey = PemFiles.privateKey(key);
+        OwnCertificate own = OwnCertificate.match(new KeyPairCheck(), privateKey, key, certificates, chain, leaves -> {
             // The clients' authorities are unknown, so present a valid certificate with all its valid issuers.
             List<X509Certificate> valid = leaves.stream()
                     .filter(leaf -> Certificates.isCurrent(leaf, now))

@@ -23,6 +23,7 @@ public final class KeySources {
     private KeySources() {}
 
     public static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
+        KeyPairCheck check = new KeyPairCheck();
         return new KeySource(KeyFile.name("certificate file", chainPath), () -> {
             KeyFile chain = KeyFile.read("certificate file", chainPath);
             KeyFile key = KeyFile.read("key file", keyPath);
@@ -32,7 +33,8 @@ public final class KeySources {
                 List<X509Certificate> certificates = PemFiles.certificates(chain);
                 List<X509Certificate> authorities = PemFiles.certificates(trusted);
                 ChainChoice choice = new ChainChoice(certificates, authorities, Instant.now());
-                OwnCertificate own = OwnCertificate.match(privateKey, key, certificates, chain, choice::forAuthorities);
+                OwnCertificate own =
+                        OwnCertificate.match(check, privateKey, key, certificates, chain, choice::forAuthorities);
                 return new Chosen(own, () -> TlsKeys.of(own, PeerTrust.authorities(authorities, trusted)));
             });
         });
@@ -52,13 +54,14 @@ public final class KeySources {
     }
 
     public static KeySource sharedKey(Path path) {
+        KeyPairCheck check = new KeyPairCheck();
         return new KeySource(KeyFile.name("shared key file", path), () -> {
             KeyFile file = KeyFile.read("shared key file", path);
             return contents(file.digest(), file.permissionWarnings(), () -> {
                 PrivateKey key = PemFiles.privateKey(file);
                 List<X509Certificate> certificates = PemFiles.certificates(file);
                 ChainChoice choice = new ChainChoice(certificates, certificates, Instant.now());
-                OwnCertificate own = OwnCertificate.match(key, file, certificates, file, choice::forSharedKey);
+                OwnCertificate own = OwnCertificate.match(check, key, file, certificates, file, choice::forSharedKey);
                 return new Chosen(own, () -> TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file)));
             });
         });

@@ -53,7 +53,7 @@ final class KeyStores {
             PrivateKey key = (PrivateKey) store.getKey(aliases.get(0), password);
             List<X509Certificate> certificates = Certificates.x509(Arrays.asList(chain));
             ChainChoice choice = new ChainChoice(certificates, List.of(), Instant.now());
-            return OwnCertificate.match(key, file, certificates, file, choice::forAuthorities);
+            return OwnCertificate.match(new KeyPairCheck(), key, file, certificates, file, choice::forAuthorities);
         } catch (UnrecoverableKeyException e) {
             throw file.error("protects its private key with another password. Use one password for store and key");
         } catch (GeneralSecurityException e) {

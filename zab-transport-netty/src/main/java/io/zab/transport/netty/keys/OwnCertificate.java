@@ -31,6 +31,7 @@ final class OwnCertificate extends X509ExtendedKeyManager {
      * @param choice returns the chain to present, given those certificates
      */
     static OwnCertificate match(
+            KeyPairCheck check,
             PrivateKey key,
             KeyFile keyFile,
             List<X509Certificate> certificates,
@@ -38,7 +39,7 @@ final class OwnCertificate extends X509ExtendedKeyManager {
             UnaryOperator<List<X509Certificate>> choice)
             throws KeyException {
         for (X509Certificate certificate : certificates) {
-            if (PrivateKeys.matches(key, certificate.getPublicKey())) {
+            if (check.matches(key, keyFile, certificate.getPublicKey())) {
                 String weakness = Certificates.whyWeak(certificate);
                 if (weakness != null) {
                     throw keyFile.error("cannot be used: " + weakness);
