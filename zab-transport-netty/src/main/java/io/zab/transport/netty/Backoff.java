@@ -10,6 +10,9 @@ final class Backoff {
     private static final long FIRST_MILLIS = 20;
     static final long MAX_MILLIS = 500;
 
+    /** The pause after a shared port had no node of this cluster. Each such attempt costs its process a handshake. */
+    static final long NOT_OPEN_MILLIS = 1_500;
+
     private final RandomGenerator random;
     private long nextMillis = FIRST_MILLIS;
     private long afterLinkMillis = FIRST_MILLIS;
@@ -23,6 +26,11 @@ final class Backoff {
         long wait = nextMillis;
         nextMillis = Math.min(MAX_MILLIS, nextMillis * 2);
         return wait * 3 / 4 + random.nextLong(wait / 2);
+    }
+
+    /** Lengthens the next delay. That hardly delays the link, because a node connects to its peers when it opens. */
+    void onClusterNotOpen() {
+        nextMillis = NOT_OPEN_MILLIS;
     }
 
     /**

@@ -29,7 +29,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Allocated up front; enough for a typical batch or snapshot chunk. Larger buffers grow as bytes arrive. */
     private static final int PEER_TRUSTED_BYTES = 2 << 20;
 
-    private final String label;
+    private String label;
     private final Channel channel;
     private final FrameReader reader = new FrameReader(HANDSHAKE_FRAME_BYTES_MAX, 0, this);
     private Phase phase;
@@ -50,6 +50,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     void become(Phase next, int rawBytesMax) {
         phase = next;
         reader.setLimits(PEER_FRAME_BYTES_MAX, rawBytesMax, PEER_TRUSTED_BYTES);
+    }
+
+    /** Continues the handshake in another endpoint of a shared port. */
+    void passTo(String nextLabel, Phase next) {
+        label = nextLabel;
+        phase = next;
     }
 
     Channel channel() {

@@ -108,14 +108,25 @@ final class EndpointTls {
         connections.add(secured);
         connection.setTls(secured);
         connection.channel().pipeline().addFirst(secured);
-        connection.channel().closeFuture().addListener(done -> {
-            secured.onClosed();
-            forget(secured);
-        });
+        connection.channel().closeFuture().addListener(done -> secured.onClosed());
         return secured;
     }
 
-    /** Stops tracking a connection that has closed or turned out to be plaintext. */
+    /**
+     * Takes over a connection from another endpoint of a shared port, which may have had older keys. Closes it and
+     * returns false if this endpoint does not trust its certificate.
+     */
+    boolean adopt(TlsConnection connection) {
+        connections.add(connection);
+        PeerTrust trust = keys().trust();
+        String reason = trust == null ? null : whyUntrusted(connection.chain(), trust);
+        if (reason != null) {
+            connection.fail(reason);
+        }
+        return reason == null;
+    }
+
+    /** Stops tracking a connection that has closed, has moved or turned out to be plaintext. */
     void forget(TlsConnection connection) {
         connections.remove(connection);
     }
@@ -123,13 +134,17 @@ final class EndpointTls {
     /** Returns why the holder of {@code chain} cannot be {@code peer}, as far as the certificate shows, or null. */
     @Nullable
     String whyNot(PeerChain chain, PeerId peer) {
-        return identity.whyNot(chain.leaf(), hello.get().cluster(), peer);
+        return identity.whyNot(chain.leaf(), cluster(), peer);
     }
 
-    /** Returns why the holder of {@code chain} may not send {@code theirs}, or null. */
+    String cluster() {
+        return hello.get().cluster();
+    }
+
+    /** Returns why the holder of {@code chain} may not send {@code theirs} to a node of {@code cluster}, or null. */
     @Nullable
-    String whyNot(PeerChain chain, Hello theirs) {
-        return identity.whyNot(chain.leaf(), hello.get().cluster(), theirs);
+    String whyNot(PeerChain chain, String cluster, Hello theirs) {
+        return identity.whyNot(chain.leaf(), cluster, theirs);
     }
 
     /** Returns why the {@link CallerFilter} refuses an inbound connection, or null. */
@@ -146,14 +161,26 @@ final class EndpointTls {
     /** Closes the connections that depend on a removed certificate, and handshakes that may still use the old keys. */
     private void closeUntrusted(PeerTrust trust) {
         for (TlsConnection connection : connections) {
-            PeerChain chain = connection.chain();
-            if (chain == null) {
-                execute(() -> connection.fail("the trusted certificates changed during the handshake"));
-            } else if (!trust.wouldHaveTrusted(chain.certificates(), chain.verified())) {
-                execute(() -> connection.fail("the certificate " + Certificates.subject(chain.leaf()) + " from "
-                        + Certificates.issuer(chain.leaf()) + " is no longer trusted"));
+            String reason = whyUntrusted(connection.chain(), trust);
+            if (reason != null) {
+                execute(() -> {
+                    // A connection that has moved to another endpoint is confined to that endpoint's loop.
+                    if (connections.contains(connection)) {
+                        connection.fail(reason);
+                    }
+                });
             }
         }
+    }
+
+    private static @Nullable String whyUntrusted(@Nullable PeerChain chain, PeerTrust trust) {
+        if (chain == null) {
+            return "the trusted certificates changed during the handshake";
+        }
+        return trust.wouldHaveTrusted(chain.certificates(), chain.verified())
+                ? null
+                : "the certificate " + Certificates.subject(chain.leaf()) + " from " + Certificates.issuer(chain.leaf())
+                        + " is no longer trusted";
     }
 
     /** Stops both threads and waits for them, at most until {@code untilNanos}. */

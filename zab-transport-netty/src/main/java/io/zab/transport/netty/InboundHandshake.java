@@ -14,15 +14,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The handshake of an accepted connection: receive a hello, reply with a hello, receive "ready". One timeout covers all
  * steps. This peer's hello is sent only after the remote hello has been accepted. Confined to the event loop.
+ *
+ * <p>On a {@link SharedPort}, a hello for another cluster ends this handshake, and a new one continues in the endpoint
+ * of that cluster.
  */
 final class InboundHandshake implements Phase {
     private final NettyEndpoint endpoint;
     private @Nullable Connection connection;
+    private @Nullable SharedPort port;
     private @Nullable Future<?> timeout;
     private @Nullable PeerConnector connector;
     private @Nullable Hello mine;
     private @Nullable Hello theirs;
     private Wire.Hello encoded = Wire.Hello.getDefaultInstance();
+    private int theirVersionMin;
+    private int theirVersionMax;
     private boolean answered;
     private boolean ended;
 
@@ -32,6 +38,7 @@ final class InboundHandshake implements Phase {
 
     void start(Connection accepted) {
         connection = accepted;
+        port = SharedPort.of(accepted.channel().parent());
         long millis = endpoint.handshakeMillis();
         timeout = endpoint.schedule(
                 () -> fail("it did not complete the handshake within " + millis + " ms"),
@@ -73,20 +80,29 @@ final class InboundHandshake implements Phase {
 
     @Override
     public void preface(int min, int max) {
+        theirVersionMin = min;
+        theirVersionMax = max;
+        // The nodes of a shared port may differ in their level, so the reply waits for a hello that this code can read.
+        if (port == null || min > HelloCodec.VERSION_MAX) {
+            negotiate();
+        }
+    }
+
+    private void negotiate() {
         Connection open = open();
         open.sendPreface(endpoint.level());
-        if (!open.negotiate(endpoint.level(), min, max)) {
-            refuse(Wire.Refusal.Kind.VERSION, endpoint.versions(min, max));
+        if (!open.negotiate(endpoint.level(), theirVersionMin, theirVersionMax)) {
+            refuse(Wire.Refusal.Kind.VERSION, endpoint.versions(theirVersionMin, theirVersionMax));
         }
     }
 
     @Override
     public void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException {
         if (ended) {
-            return;
-        }
-        if (frame.hasHello() && theirs == null) {
-            onHello(frame.getHello());
+            // The connection is closed or is moving to another endpoint. A real peer waits for the reply to its hello.
+            open().close();
+        } else if (frame.hasHello() && theirs == null) {
+            route(HelloCodec.decode(frame.getHello()), frame.getHello());
         } else if (frame.hasReady() && answered && connector != null) {
             onReady();
         } else if (frame.hasRefusal() && answered) {
@@ -97,16 +113,83 @@ final class InboundHandshake implements Phase {
         }
     }
 
-    private void onHello(Wire.Hello in) throws MalformedFrameException {
-        Hello received = HelloCodec.decode(in);
+    private void route(Hello received, Wire.Hello in) {
+        SharedPort shared = port;
+        if (shared == null) {
+            onHello(received, in);
+            return;
+        }
+        NettyEndpoint target = shared.find(received.cluster());
+        if (target == null) {
+            refuseAsNotOpen(shared, received);
+        } else if (target == endpoint) {
+            onHello(received, in);
+        } else {
+            end();
+            endpoint.passOn(open(), target, next -> {
+                next.theirVersionMin = theirVersionMin;
+                next.theirVersionMax = theirVersionMax;
+                next.onHello(received, in);
+            });
+        }
+    }
+
+    /** Refuses a caller whose cluster has no node on the shared port. That is no error of this endpoint's node. */
+    private void refuseAsNotOpen(SharedPort shared, Hello received) {
+        // A refused certificate gets the same reply as from an open node, so it cannot find out which are open.
+        TlsConnection tls = open().tls();
+        String impostor = tls == null ? null : tls.whyRefused(received.cluster(), received);
+        if (impostor != null) {
+            sendIdentityRefusal();
+            fail(impostor);
+            return;
+        }
+        String reason = "no node of cluster \"" + received.cluster()
+                + "\" is open on this port. Unless one is about to start, correct the address or cluster(...)";
+        String similar = shared.mostSimilar(received.cluster());
+        if (similar != null && (tls == null || tls.whyRefused(similar, withCluster(received, similar)) == null)) {
+            reason += ". The open cluster with the most similar name is \"" + similar + "\"";
+        }
+        open().sendPreface(HelloCodec.VERSION_MAX);
+        // The caller logs this kind at INFO and tries again, as it does after a refused connection.
+        open().send(HelloCodec.refusal(Wire.Refusal.Kind.UNCONFIRMED, reason));
+        abandon();
+    }
+
+    private static Hello withCluster(Hello hello, String cluster) {
+        return new Hello(
+                cluster,
+                hello.voters(),
+                hello.peer(),
+                hello.opening(),
+                hello.formation(),
+                hello.payloadBytesMax(),
+                hello.heartbeat(),
+                hello.followerTimeout());
+    }
+
+    private void sendIdentityRefusal() {
+        if (port != null) {
+            open().sendPreface(HelloCodec.VERSION_MAX);
+        }
+        open().send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+    }
+
+    private void onHello(Hello received, Wire.Hello in) {
         // Check the certificate first: the later steps reveal the configuration and can break a live link.
         TlsConnection tls = open().tls();
         String impostor = tls == null ? null : tls.identify(received);
         if (impostor != null) {
-            open().send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            sendIdentityRefusal();
             endpoint.listener().refused(received.peer(), impostor);
             fail(impostor);
             return;
+        }
+        if (port != null) {
+            negotiate();
+            if (ended) {
+                return;
+            }
         }
         endpoint.reportIfLimitIsFixed(received, in, open().level());
         Hello own = endpoint.hello();
@@ -253,7 +336,9 @@ final class InboundHandshake implements Phase {
     }
 
     private void fail(String reason) {
-        if (!ended) {
+        if (ended) {
+            open().close(); // It may be moving to another endpoint.
+        } else {
             abandon();
             endpoint.reportError(LinkErrorReporter.Kind.REFUSED, subject(), name() + " was disconnected: " + reason);
         }

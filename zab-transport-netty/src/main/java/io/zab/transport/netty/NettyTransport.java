@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several nodes in one JVM may share a transport and its daemon threads ({@code zab-network-1} and so on). The
  * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere. With TLS,
- * each node has two more threads, for handshakes and for reloading its keys.
+ * each node has two more threads, for handshakes and for reloading its keys. With {@link Builder#sharePort}, nodes of
+ * different clusters may also share a port.
  *
  * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and
  * later, pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
@@ -61,6 +62,7 @@ public final class NettyTransport implements Transport {
     private final EventLoops loops;
     private final @Nullable ChannelFactory<SocketChannel> sockets;
     private final NameLookup names;
+    private final @Nullable SharedPorts sharedPorts;
     private final List<NettyEndpoint> endpoints = new CopyOnWriteArrayList<>();
 
     private NettyTransport(Builder builder) {
@@ -78,6 +80,7 @@ public final class NettyTransport implements Transport {
         this.loops = new EventLoops(builder.threads, builder.epoll);
         this.sockets = builder.sockets;
         this.names = new NameLookup(builder.names);
+        this.sharedPorts = builder.sharePort ? new SharedPorts() : null;
     }
 
     /** Returns an unencrypted transport with default settings. */
@@ -215,6 +218,12 @@ public final class NettyTransport implements Transport {
         return new EndpointTls(tls, callerFilter, allowPlaintext, reloadMillis, hello, loop);
     }
 
+    /** Returns null unless the nodes share their ports. */
+    @Nullable
+    SharedPorts sharedPorts() {
+        return sharedPorts;
+    }
+
     NameLookup names() {
         return names;
     }
@@ -223,10 +232,14 @@ public final class NettyTransport implements Transport {
         return queueBytesMax;
     }
 
-    /** Returns the timeout of one attempt to connect plus the longest backoff, which is 2.5 seconds. */
+    /**
+     * Returns the timeout of one attempt to connect plus the longest backoff. That is 2.5 seconds, or 3.5 with {@link
+     * Builder#sharePort}.
+     */
     @Override
     public Duration reconnectTime() {
-        return Duration.ofMillis(HANDSHAKE_MILLIS + Backoff.MAX_MILLIS);
+        return Duration.ofMillis(
+                HANDSHAKE_MILLIS + (sharedPorts == null ? Backoff.MAX_MILLIS : Backoff.NOT_OPEN_MILLIS));
     }
 
     long handshakeMillis() {
@@ -261,6 +274,7 @@ public final class NettyTransport implements Transport {
     public static final class Builder {
         private @Nullable String bindHost;
         private int bindPort;
+        private boolean sharePort;
         private long queueBytesMax = 32L << 20;
         private long handshakeMillis = HANDSHAKE_MILLIS;
         private long ownNameMillis = 30_000;
@@ -329,7 +343,7 @@ public final class NettyTransport implements Transport {
 
         /**
          * Sets the port to listen on. The default is this peer's port in the list of peers. Use this only for a
-         * transport with a single node.
+         * transport with a single node, or with {@link #sharePort}.
          *
          * @param port the port, 1 to 65535
          * @return this builder
@@ -340,6 +354,24 @@ public final class NettyTransport implements Transport {
                 throw new IllegalArgumentException("bindPort " + port + " is outside 1..65535");
             }
             bindPort = port;
+            return this;
+        }
+
+        /**
+         * Lets this transport's nodes of different clusters listen on the same address. By default each node needs a
+         * port of its own.
+         *
+         * <p>A connection goes to the node whose cluster the caller names, and that node checks the caller as it would
+         * on its own port. The port is open while any of its nodes is. A second node of one cluster still finds the
+         * port in use. The peers need neither this setting nor a version that has it.
+         *
+         * <p>With {@link #tls}, all nodes use the same keys. Use a {@linkplain Tls#sharedKey shared key}, a
+         * certificate that has a name for each cluster, or {@link Tls#withIdentity}.
+         *
+         * @return this builder
+         */
+        public Builder sharePort() {
+            sharePort = true;
             return this;
         }
 

@@ -300,6 +300,10 @@ final class OutboundHandshake implements Phase {
     }
 
     private void refused(Wire.Refusal refusal) {
+        // A node shows its hello with this kind of refusal. Only a shared port without that node sends none.
+        if (refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED && !refusal.hasHello() && !toHint) {
+            connector.onClusterNotOpen();
+        }
         abandon();
         connector.onOutboundEnded(this);
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {

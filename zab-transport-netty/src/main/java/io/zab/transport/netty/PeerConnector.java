@@ -134,6 +134,11 @@ final class PeerConnector {
         dial();
     }
 
+    /** Slows down the attempts, because the peer's shared port has no node of this cluster. */
+    void onClusterNotOpen() {
+        backoff.onClusterNotOpen();
+    }
+
     private void dialLater() {
         dialLater(0);
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * is closed, since a real peer identifies itself at once. Confined to the event loop.
  *
  * <p>At level 2 the limits leave a slot for every observer. All of them connect at once when a voter restarts, perhaps
- * from one address, and with fewer slots they would keep closing each other's unfinished handshakes.
+ * from one address, and with fewer slots they would keep closing each other's unfinished handshakes. A shared
+ * port needs as many, because all groups of a peer call at once while only the first node of a process is open.
  */
 final class PendingHandshakes {
     static final int TOTAL_MAX = 64;
@@ -28,10 +29,10 @@ final class PendingHandshakes {
     /** The source address of each handshake, oldest first. */
     private final Map<InboundHandshake, @Nullable InetAddress> pending = new LinkedHashMap<>();
 
-    PendingHandshakes(boolean limitPerAddress, int level) {
-        int observers = level == 1 ? 0 : PeerConnectors.DIAL_ONLY_MAX;
-        this.totalMax = TOTAL_MAX + observers;
-        this.perAddressMax = limitPerAddress ? PER_ADDRESS_MAX + observers : Integer.MAX_VALUE;
+    PendingHandshakes(boolean limitPerAddress, boolean manyCallers) {
+        int further = manyCallers ? PeerConnectors.DIAL_ONLY_MAX : 0;
+        this.totalMax = TOTAL_MAX + further;
+        this.perAddressMax = limitPerAddress ? PER_ADDRESS_MAX + further : Integer.MAX_VALUE;
     }
 
     /** Frees a slot for a connection from {@code remote} if necessary, and returns whether there is one. */

@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
@@ -67,7 +68,7 @@ final class PortBinder {
         try {
             while (true) {
                 InetSocketAddress bind = new InetSocketAddress(resolve(), address.port());
-                Promise<Channel> bound = tryToBind(bind);
+                Future<Channel> bound = joinOrBind(bind);
                 if (bound.isSuccess()) {
                     return bound.getNow();
                 }
@@ -107,14 +108,22 @@ final class PortBinder {
                 cause);
     }
 
-    private Promise<Channel> tryToBind(InetSocketAddress bind) {
+    private Future<Channel> joinOrBind(InetSocketAddress bind) {
+        SharedPorts shared = transport.sharedPorts();
+        return shared == null
+                ? tryToBind(bootstrap, bind)
+                : shared.joinOrBind(
+                        bind, endpoint, port -> tryToBind(bootstrap.clone().handler(port), bind));
+    }
+
+    private Future<Channel> tryToBind(ServerBootstrap server, InetSocketAddress bind) {
         // Bind on the event loop. Netty leaves thread-local state on the binding thread, and the caller's thread may
         // outlive the application.
         Promise<Channel> bound = loop.newPromise();
         endpoint.execute(() -> {
             ChannelFuture binding;
             try {
-                binding = bootstrap.bind(bind);
+                binding = server.bind(bind);
             } catch (RuntimeException | LinkageError e) {
                 bound.setFailure(e);
                 return;

@@ -23,7 +23,7 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
 
     private static final int PLAINTEXT_FIRST_BYTE = HelloCodec.MAGIC >>> 24;
 
-    private final EndpointTls tls;
+    private volatile EndpointTls tls;
     private final Connection connection;
 
     private record Dialled(PeerId peer, Runnable onSecured) {}
@@ -94,8 +94,15 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Drops the queued step of a closed connection, so that a flood leaves no backlog. */
+    /** Leaves the endpoint that accepted this connection. The next one must {@link EndpointTls#adopt} it. */
+    void moveTo(EndpointTls next) {
+        tls.forget(this);
+        tls = next;
+    }
+
+    /** Forgets a closed connection and drops its queued step, so that a flood leaves no backlog. */
     void onClosed() {
+        tls.forget(this);
         Runnable step = task;
         if (step != null) {
             tls.worker().cancel(step);
@@ -130,12 +137,19 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
      */
     @Nullable
     String identify(Hello theirs) {
+        String reason = whyRefused(tls.cluster(), theirs);
+        identified = reason == null;
+        return reason;
+    }
+
+    /** Returns why a node of {@code cluster} on this transport refuses the other side's certificate, or null. */
+    @Nullable
+    String whyRefused(String cluster, Hello theirs) {
         PeerChain presented = chain;
-        String reason = presented == null ? "it is not authenticated" : tls.whyNot(presented, theirs);
+        String reason = presented == null ? "it is not authenticated" : tls.whyNot(presented, cluster, theirs);
         if (reason == null && presented != null && dialled == null) {
             reason = tls.whyNotCaller(presented, theirs, connection);
         }
-        identified = reason == null;
         return reason;
     }
 

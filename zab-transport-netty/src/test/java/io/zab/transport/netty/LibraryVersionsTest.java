@@ -57,6 +57,14 @@ class LibraryVersionsTest {
                 .contains("netty-transport=4.1.");
     }
 
+    /** A shared port moves connections between event loops, which Netty 4.2 has rewritten. */
+    @Test
+    void portsAreSharedOnNetty41() throws Exception {
+        replace("netty-", "oldest");
+
+        assertThat(run(SuiteRunner.class, SharedPortTest.class.getName())).contains("netty-transport=4.1.");
+    }
+
     @Test
     void plaintextNeedsNoTlsHandler() throws Exception {
         classPath.removeIf(jar -> hasPrefix(jar, "netty-handler-"));

@@ -146,9 +146,19 @@ final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) {
+        record();
+    }
+
+    /** Starts to record the log, for a test that expects errors and therefore does not register this extension. */
+    void record() {
         appender.start();
         logger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
         logger(NettyTransport.class.getName()).setLevel(Level.INFO);
+    }
+
+    void stopRecording() {
+        logger(NettyTransport.class.getName()).setLevel(null);
+        logger(Logger.ROOT_LOGGER_NAME).detachAppender(appender);
     }
 
     @Override
@@ -161,8 +171,7 @@ final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
                     () -> Thread.getAllStackTraces().keySet().stream()
                             .noneMatch(thread -> thread.getName().matches("zab-network-(keys|handshakes)")));
         } finally {
-            logger(NettyTransport.class.getName()).setLevel(null);
-            logger(Logger.ROOT_LOGGER_NAME).detachAppender(appender);
+            stopRecording();
         }
         assertThat(lines).noneMatch(line -> line.startsWith("ERROR") || line.contains("exceptionCaught"));
         lines.forEach(TlsPeers::assertNoSecret);
