@@ -10,6 +10,7 @@ import io.zab.testkit.cluster.TestCluster;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -100,7 +101,7 @@ class LongReadsTest {
                 if (read == Read.CLOSED_CURSOR) {
                     rows.close();
                 } else {
-                    assertThat(rows.next() && rows.next() && !rows.next()).isTrue();
+                    assertThat(List.of(rows.next(), rows.next(), rows.next())).containsExactly(true, true, false);
                 }
             }
         }

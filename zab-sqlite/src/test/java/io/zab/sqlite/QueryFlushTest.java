@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +99,7 @@ class QueryFlushTest {
             loan.beginView(false, 0);
             var rows = loan.lent.createStatement().executeQuery("SELECT v FROM t WHERE id < 3");
             update(1200);
-            assertThat(rows.next() && rows.next() && !rows.next()).isTrue();
+            assertThat(List.of(rows.next(), rows.next(), rows.next())).containsExactly(true, true, false);
             update(1);
             update(1);
 
