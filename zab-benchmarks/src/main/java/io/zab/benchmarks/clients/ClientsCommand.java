@@ -9,21 +9,17 @@ import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.embedded.Zab;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code clients} command. */
 @Command(
@@ -32,7 +28,7 @@ import picocli.CommandLine.Spec;
                 "Measures clients of three servers behind one TCP balancer. Fails if a hold is lost or a run is missed.",
         showDefaultValues = true,
         sortOptions = false)
-public final class ClientsCommand implements Callable<Integer> {
+public final class ClientsCommand extends Subcommand {
     /** Longer than a lease and the cluster's grace after it, so that every lost hold shows. */
     private static final long FAULT_MILLIS = 22_000;
 
@@ -44,10 +40,6 @@ public final class ClientsCommand implements Callable<Integer> {
         NEIGHBOUR,
         ISOLATION
     }
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Rows to measure.")
     private List<Row> rows = List.of(Row.values());
@@ -70,18 +62,10 @@ public final class ClientsCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     private final MarkdownTable table = new MarkdownTable(2, "Case | Result");
 
     @Override
-    public Integer call() {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) {
         Options.positive(commandLine, "--clients", clients);
         Timing timing = new Timing(
                 Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));

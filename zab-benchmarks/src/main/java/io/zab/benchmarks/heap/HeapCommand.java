@@ -3,7 +3,7 @@ package io.zab.benchmarks.heap;
 import io.zab.Codec;
 import io.zab.Snapshot;
 import io.zab.benchmarks.support.MarkdownTable;
-import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Subcommand;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,44 +13,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code heap} command. It measures the state of the tutorial: a {@link TreeMap} that {@code snapshot()} copies. */
 @Command(
         name = "heap",
         description = "Measures the pause and the heap of a snapshot that copies a map.",
         showDefaultValues = true)
-public final class HeapCommand implements Callable<Integer> {
+public final class HeapCommand extends Subcommand {
     private static final int WARM_UP_COPIES = 3;
     private static final int COPIES = 9;
 
     record State(Map<String, String> guests) {}
 
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
     @Option(names = "--entries", split = ",", description = "The sizes of the map.")
     private List<Integer> entries = List.of(100_000, 5_000_000);
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     @Override
-    public Integer call() throws IOException {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws IOException {
         MarkdownTable table = new MarkdownTable(
                 1,
                 "Entries | State, MiB | With a snapshot in progress, MiB | Snapshot file, MiB | Median pause, ms | Longest pause, ms");

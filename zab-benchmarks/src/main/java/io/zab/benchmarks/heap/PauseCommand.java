@@ -8,27 +8,20 @@ import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code pause} command. It runs a {@link PauseNode} for each size and form of the state. */
 @Command(
         name = "pause",
         description = "Measures the longest write during a snapshot, with a copied and with an immutable map.",
         showDefaultValues = true)
-public final class PauseCommand implements Callable<Integer> {
-    @Spec
-    @Nullable
-    CommandSpec spec;
+public final class PauseCommand extends Subcommand {
 
     @Option(names = "--entries", split = ",", description = "The sizes of the map.")
     private List<Integer> entries = List.of(1_000_000, 5_000_000);
@@ -42,16 +35,8 @@ public final class PauseCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         Options.positive(commandLine, "--snapshots", snapshots);
         entries.forEach(size -> Options.positive(commandLine, "--entries", size));
         DataDirectory data = new DataDirectory(commandLine, directory);

@@ -7,21 +7,17 @@ import io.zab.benchmarks.support.ChildJvm;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Subcommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code idle} command. */
 @Command(
@@ -29,12 +25,8 @@ import picocli.CommandLine.Spec;
         description = "Measures the wake-ups and the CPU time of an idle node, standalone and in a cluster of three.",
         showDefaultValues = true,
         sortOptions = false)
-public final class IdleCommand implements Callable<Integer> {
+public final class IdleCommand extends Subcommand {
     private static final Path PROC = Path.of("/proc");
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--warmup", description = "Idle seconds before each measurement.")
     private double warmup = 10;
@@ -45,16 +37,8 @@ public final class IdleCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         Timing timing = new Timing(
                 Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
         if (!Files.exists(PROC.resolve("self/schedstat"))) {

@@ -5,19 +5,15 @@ import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code jobs} command. */
 @Command(
@@ -25,7 +21,7 @@ import picocli.CommandLine.Spec;
         description = "Measures a job and a lock on a saturated node, and thousands of jobs.",
         showDefaultValues = true,
         sortOptions = false)
-public final class JobsCommand implements Callable<Integer> {
+public final class JobsCommand extends Subcommand {
     private enum Row {
         BUSY,
         MANY
@@ -55,20 +51,8 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         Options.positive(commandLine, "--runs", runs);
         Options.positive(commandLine, "--jobs", jobs);
         Options.positive(commandLine, "--repetitions", repetitions);

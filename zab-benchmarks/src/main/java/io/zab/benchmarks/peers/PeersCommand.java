@@ -6,17 +6,15 @@ import io.zab.benchmarks.support.Daemons;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code peers} command. */
 @Command(
@@ -25,7 +23,7 @@ import picocli.CommandLine.Spec;
                 "Measures zab's servers beside RabbitMQ's quorum queue and etcd's lock, and prints Markdown tables.",
         showDefaultValues = true,
         sortOptions = false)
-public final class PeersCommand implements Callable<Integer> {
+public final class PeersCommand extends Subcommand {
 
     @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Rows to measure.")
     private List<PeerRow> rows = List.of(PeerRow.values());
@@ -48,20 +46,8 @@ public final class PeersCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
-        CommandLine commandLine = spec.commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) {
         Timing timing = Timing.afterRamp(Options.duration(commandLine, "--seconds", seconds));
         Options.positive(commandLine, "--repetitions", repetitions);
         Options.positive(commandLine, "--backlog", backlog);

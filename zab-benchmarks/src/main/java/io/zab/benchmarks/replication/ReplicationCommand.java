@@ -4,6 +4,7 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
 import java.io.IOException;
@@ -15,17 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code replication} command. The table goes to standard output and progress to standard error. */
 @Command(
@@ -35,7 +33,7 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         sortOptions = false,
         footer = "%nThe exit status is 1 if a measurement has no result. Failed requests are counted in the table.")
-public final class ReplicationCommand implements Callable<Integer> {
+public final class ReplicationCommand extends Subcommand {
     private static final List<String> HEAP = List.of("-Xms1g", "-Xmx2g");
 
     @Option(
@@ -115,20 +113,8 @@ public final class ReplicationCommand implements Callable<Integer> {
             description = "Measure nothing, and report the selected systems and rows of these result files together.")
     private List<Path> sources = new ArrayList<>();
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Picocli injects it.
-    CommandSpec spec;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = spec.commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         List<Result> results = sources.isEmpty() ? measure(commandLine) : load(commandLine);
         PrintWriter out = commandLine.getOut();
         results.stream().map(Result::setup).distinct().forEach(out::println);

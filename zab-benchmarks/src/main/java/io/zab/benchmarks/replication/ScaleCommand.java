@@ -4,21 +4,19 @@ import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code scale} command. The table goes to standard output and progress to standard error. */
 @Command(
@@ -28,7 +26,7 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         sortOptions = false,
         footer = "%nThe exit status is 1 if a cluster has no result. Failed requests are counted in the table.")
-public final class ScaleCommand implements Callable<Integer> {
+public final class ScaleCommand extends Subcommand {
     private static final int OBSERVERS_MAX = 128;
     private static final List<String> HEAP = List.of("-Xms256m", "-Xmx1g");
 
@@ -70,20 +68,8 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--timeline", description = "Print the events after each kill.")
     boolean timeline;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Picocli injects it.
-    CommandSpec spec;
-
     @Override
-    public Integer call() {
-        CommandLine commandLine = spec.commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) {
         for (int count : counts) {
             if (count < 0 || count > OBSERVERS_MAX) {
                 throw new ParameterException(commandLine, "--observers has " + count + ". Use 0 to " + OBSERVERS_MAX);

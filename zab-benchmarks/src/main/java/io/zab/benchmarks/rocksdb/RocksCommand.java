@@ -4,18 +4,14 @@ import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code rocksdb} command. */
 @Command(
@@ -23,13 +19,9 @@ import picocli.CommandLine.Spec;
         description = "Measures restarts, writes and a full copy of three nodes whose state is in RocksDB.",
         showDefaultValues = true,
         sortOptions = false)
-public final class RocksCommand implements Callable<Integer> {
+public final class RocksCommand extends Subcommand {
     private static final int MIB_MIN = 2;
     private static final int MIB_MAX = 16_384;
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--mib", description = "The small state in MiB. The large one is four times that.")
     private int mib = 512;
@@ -48,16 +40,8 @@ public final class RocksCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         if (mib < MIB_MIN || mib > MIB_MAX) {
             throw new ParameterException(commandLine, "--mib is " + mib + ". Use " + MIB_MIN + " to " + MIB_MAX);
         }

@@ -8,6 +8,7 @@ import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,15 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code sqlite} command. */
 @Command(
@@ -31,14 +27,10 @@ import picocli.CommandLine.Spec;
         description = "Measures three replicas of zab-sqlite beside dqlite and the plain driver, and a full copy.",
         showDefaultValues = true,
         sortOptions = false)
-public final class SqliteCommand implements Callable<Integer> {
+public final class SqliteCommand extends Subcommand {
     private static final int CALLERS = 64;
     private static final int TURNS = 3;
     private static final int TURN_MILLIS_MAX = 10_000;
-
-    @Spec
-    @Nullable
-    CommandSpec spec;
 
     @Option(names = "--no-copies", description = "Skip the full copies.")
     private boolean noCopies;
@@ -55,16 +47,8 @@ public final class SqliteCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         if (mib < 1) {
             throw new ParameterException(commandLine, "--mib is " + mib + ". Use at least 1");
         } else if (turnMillis < 1 || turnMillis > TURN_MILLIS_MAX) {

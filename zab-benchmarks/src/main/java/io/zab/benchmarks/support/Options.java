@@ -11,16 +11,6 @@ public final class Options {
 
     private Options() {}
 
-    /** Rejects options before a command's name. The parent has options of the same names, which would be ignored. */
-    public static void rejectThoseOfParent(CommandLine commandLine) {
-        CommandLine parent = commandLine.getParent();
-        if (parent != null && !parent.getParseResult().matchedOptions().isEmpty()) {
-            String option = parent.getParseResult().matchedOptions().get(0).longestName();
-            throw new ParameterException(
-                    commandLine, option + " comes before the word " + commandLine.getCommandName() + ". Put it after");
-        }
-    }
-
     /** Converts an option's seconds to a duration. */
     public static Duration duration(CommandLine commandLine, String option, double seconds) {
         if (!(seconds >= SECONDS_MIN && seconds <= SECONDS_MAX)) {

@@ -1,22 +1,19 @@
 package io.zab.benchmarks.volume;
 
 import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.ModelOptions;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code volumes} command. The tables go to standard output and progress to standard error. */
 @Command(
@@ -26,8 +23,7 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         sortOptions = false,
         footer = "%nThe exit status is 1 if a write fails, a leader changes or a system bypasses the model.")
-public final class VolumesCommand implements Callable<Integer> {
-    private static final List<String> HEAP = List.of("-Xms512m", "-Xmx512m");
+public final class VolumesCommand extends Subcommand {
     private static final List<Product> SYSTEMS =
             List.of(Product.ZAB, Product.JGROUPS, Product.JGROUPS_NODELAY, Product.ZOOKEEPER, Product.ZOOKEEPER_TUNED);
 
@@ -70,38 +66,17 @@ public final class VolumesCommand implements Callable<Integer> {
     @Option(names = "--warmup", description = WarmUp.HELP)
     private double warmup = WarmUp.DEFAULT_SECONDS;
 
-    @Option(
-            names = "--jvm-option",
-            paramLabel = "OPTION",
-            showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "An option for every measured JVM, after -Xms512m -Xmx512m. May be repeated.")
-    private List<String> jvmOptions = new ArrayList<>();
-
-    @Option(names = "--dir", description = "Directory for temporary data, best on a memory file system.")
-    private Path directory = Path.of("/dev/shm");
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Picocli injects it.
-    CommandSpec spec;
+    @Mixin
+    ModelOptions model = new ModelOptions();
 
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = spec.commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         VolumeSuite.Plan plan = plan(commandLine);
         Runner runner = new Runner(commandLine.getErr());
         VolumeSuite suite =
                 new VolumeSuite(plan, runner, new WarmUp(Options.duration(commandLine, "--warmup", warmup), runner));
-        DataDirectory data = new DataDirectory(commandLine, "--dir", directory);
-        // A memory file system often forbids programs.
-        DataDirectory programs =
-                new DataDirectory(commandLine, "java.io.tmpdir", Path.of(System.getProperty("java.io.tmpdir")));
+        DataDirectory data = model.data(commandLine);
+        DataDirectory programs = model.programs(commandLine);
         String tables = programs.inSubdirectory(
                 build -> data.inSubdirectory(root -> suite.run(NativeModel.compile(build), root)));
         commandLine
@@ -142,7 +117,7 @@ public final class VolumesCommand implements Callable<Integer> {
                 Options.duration(commandLine, "--preheat", preheat),
                 Options.duration(commandLine, "--seconds", seconds),
                 Options.positive(commandLine, "--repetitions", repetitions),
-                Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
+                model.jvmOptions());
     }
 
     private static Duration latency(CommandLine commandLine, String option, double millis) {

@@ -3,20 +3,18 @@ package io.zab.benchmarks.zookeeper;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.NetworkDelay;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code zookeeper} command. The table goes to standard output and progress to standard error. */
 @Command(
@@ -25,7 +23,7 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         sortOptions = false,
         footer = "%nThe exit status is 1 if a measurement or one of its checks fails.")
-public final class ZookeeperCommand implements Callable<Integer> {
+public final class ZookeeperCommand extends Subcommand {
     private static final List<String> HEAP = List.of("-Xms1g", "-Xmx2g");
 
     @Option(
@@ -83,20 +81,8 @@ public final class ZookeeperCommand implements Callable<Integer> {
     @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
     private Path directory = Path.of("target", "benchmark-data");
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean help;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Picocli injects it.
-    CommandSpec spec;
-
     @Override
-    public Integer call() throws Exception {
-        CommandLine commandLine = spec.commandLine();
-        Options.rejectThoseOfParent(commandLine);
+    protected int run(CommandLine commandLine) throws Exception {
         Settings settings = new Settings(
                 Options.duration(commandLine, "--warmup", warmup),
                 Options.duration(commandLine, "--seconds", seconds),
