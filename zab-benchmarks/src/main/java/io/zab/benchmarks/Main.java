@@ -5,6 +5,7 @@ import io.zab.benchmarks.heap.HeapCommand;
 import io.zab.benchmarks.heap.PauseCommand;
 import io.zab.benchmarks.idle.IdleCommand;
 import io.zab.benchmarks.jobs.JobsCommand;
+import io.zab.benchmarks.links.LinksCommand;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.peers.PeersCommand;
 import io.zab.benchmarks.replication.ReplicationCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             ReplicationCommand.class,
             VolumesCommand.class,
+            LinksCommand.class,
             ScaleCommand.class,
             PeersCommand.class,
             JobsCommand.class,

@@ -5,6 +5,7 @@ import io.zab.benchmarks.support.NetworkDelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -49,6 +50,18 @@ public final class EnsembleServer extends QuorumPeerMain {
     /** Starts a server with further keys of {@code zoo.cfg}. */
     public EnsembleServer(int index, List<Integer> ports, Path directory, int tickMillis, Map<String, String> keys)
             throws Exception {
+        this(index, Collections.nCopies(ports.size() / 3, Loopback.HOST), ports, directory, tickMillis, keys);
+    }
+
+    /** Starts a server that reaches the others at these hosts. Its client port stays on the loopback address. */
+    public EnsembleServer(
+            int index,
+            List<String> hosts,
+            List<Integer> ports,
+            Path directory,
+            int tickMillis,
+            Map<String, String> keys)
+            throws Exception {
         System.setProperty("zookeeper.admin.enableServer", "false");
         System.setProperty("zookeeper.jmx.log4j.disable", "true");
         System.setProperty("zookeeper.forceSync", "yes");
@@ -75,7 +88,7 @@ public final class EnsembleServer extends QuorumPeerMain {
             IntUnaryOperator port = i == index ? NetworkDelay::bindPort : IntUnaryOperator.identity();
             settings.put(
                     "server." + (i + 1),
-                    Loopback.HOST + ":" + port.applyAsInt(ports.get(3 * i + 1)) + ":"
+                    hosts.get(i) + ":" + port.applyAsInt(ports.get(3 * i + 1)) + ":"
                             + port.applyAsInt(ports.get(3 * i + 2)));
         }
         settings.putAll(keys);

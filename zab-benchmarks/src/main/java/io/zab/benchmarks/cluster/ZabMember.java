@@ -13,6 +13,7 @@ import io.zab.recipes.lock.FencedLock;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -90,8 +91,13 @@ public final class ZabMember implements AutoCloseable {
 
     /** Returns a list of peers on these loopback ports, with ids from 1. */
     public static String peers(List<Integer> ports) {
+        return peers(Collections.nCopies(ports.size(), Loopback.HOST), ports);
+    }
+
+    /** Returns a list of peers with these hosts and ports, with ids from 1. */
+    public static String peers(List<String> hosts, List<Integer> ports) {
         return IntStream.range(0, ports.size())
-                .mapToObj(i -> (i + 1) + "=" + Loopback.HOST + ":" + ports.get(i))
+                .mapToObj(i -> (i + 1) + "=" + hosts.get(i) + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
     }
 

@@ -3,6 +3,8 @@ package io.zab.benchmarks.voter;
 import static io.zab.benchmarks.voter.VoterJvm.JSON;
 
 import io.zab.FailoverStep;
+import io.zab.benchmarks.load.PacedWrites;
+import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /** The main class of a measured JVM. It runs voters and load as its parent requests through {@link VoterJvm}. */
@@ -24,6 +27,7 @@ public final class VoterHost {
 
     private final Map<Integer, Voter> voters = new HashMap<>();
     private final Map<Integer, Writing> writers = new HashMap<>();
+    private final Map<Integer, PacedWrites> pacedWrites = new HashMap<>();
 
     private VoterHost() {}
 
@@ -57,6 +61,13 @@ public final class VoterHost {
             }
             case MEASURE -> measure(voter(index), JSON.fromJson(argument, VoterJvm.Load.class));
             case TIME_WRITES -> timeWrites(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
+            case START_PACED_WRITES -> {
+                Voter voter = voter(index);
+                voter.connect();
+                pacedWrites.put(index, PacedWrites.start(payload -> write(voter, payload)));
+                yield true;
+            }
+            case TALLY -> Objects.requireNonNull(pacedWrites.get(index)).tally(JSON.fromJson(argument, Span.class));
             case RESIZE_STATE -> {
                 voter(index).resizeState(Integer.parseInt(argument));
                 yield true;
@@ -93,6 +104,22 @@ public final class VoterHost {
         byte[] payload = payload(load.payloadBytes());
         voter.connect();
         return TimedWrites.run(load, reply -> voter.write(payload, reply));
+    }
+
+    private static CompletableFuture<?> write(Voter voter, byte[] payload) throws Exception {
+        CompletableFuture<Long> outcome = new CompletableFuture<>();
+        voter.write(payload, new Voter.Reply() {
+            @Override
+            public void succeeded(long epoch) {
+                outcome.complete(epoch);
+            }
+
+            @Override
+            public void failed(Throwable failure) {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        return outcome;
     }
 
     private static Duration cpuTime(List<Long> pids) {

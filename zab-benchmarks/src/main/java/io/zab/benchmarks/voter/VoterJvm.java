@@ -1,6 +1,7 @@
 package io.zab.benchmarks.voter;
 
 import com.google.gson.Gson;
+import io.zab.benchmarks.load.PacedWrites;
 import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
@@ -30,6 +31,8 @@ public final class VoterJvm implements AutoCloseable {
         STATUS,
         MEASURE,
         TIME_WRITES,
+        START_PACED_WRITES,
+        TALLY,
         RESIZE_STATE,
         SNAPSHOTS,
         KEEP_WRITING,
@@ -110,6 +113,16 @@ public final class VoterJvm implements AutoCloseable {
     public TimedWrites.Result timeWrites(int voter, TimedWrites.Load load) throws Exception {
         Duration length = Duration.ofMillis(load.rampMillis() + load.measuredMillis());
         return call(Command.TIME_WRITES, voter, load, TimedWrites.Result.class, length);
+    }
+
+    /** Starts {@link PacedWrites} at a voter. */
+    public void startPacedWrites(int voter) throws Exception {
+        call(Command.START_PACED_WRITES, voter, true, Boolean.class, Duration.ZERO);
+    }
+
+    /** Counts a voter's paced writes that were due in a period. */
+    public PacedWrites.Tally tally(int voter, Span period) throws Exception {
+        return call(Command.TALLY, voter, period, PacedWrites.Tally.class, Duration.ZERO);
     }
 
     /** Makes the later snapshots of a zab cluster with {@link #MOUNT_PROPERTY} this large. */

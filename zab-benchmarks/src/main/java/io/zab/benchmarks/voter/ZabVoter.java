@@ -33,7 +33,7 @@ final class ZabVoter implements Voter {
     ZabVoter(int index, Layout layout, Transport transport) {
         ZabNodeBuilder builder = ZabNode.builder()
                 .cluster("benchmark")
-                .peers(ZabMember.peers(layout.firstPorts()))
+                .peers(ZabMember.peers(layout.hosts(), layout.firstPorts()))
                 .dataDir(layout.path().resolve("zab-" + (index + 1)))
                 .transport(transport)
                 .stateMachine(counter);

@@ -3,6 +3,7 @@ package io.zab.benchmarks.voter;
 import io.zab.benchmarks.cluster.EnsembleServer;
 import io.zab.benchmarks.load.Waits;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -27,7 +28,7 @@ final class ZooKeeperVoter implements Voter {
         if (tuned) {
             EnsembleServer.tune();
         }
-        server = new EnsembleServer(index, layout.ports(), layout.path(), TICK_MILLIS);
+        server = new EnsembleServer(index, layout.hosts(), layout.ports(), layout.path(), TICK_MILLIS, Map.of());
     }
 
     @Override

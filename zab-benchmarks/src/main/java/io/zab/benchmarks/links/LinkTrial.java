@@ -1,0 +1,104 @@
+package io.zab.benchmarks.links;
+
+import io.zab.benchmarks.load.PacedWrites;
+import io.zab.benchmarks.load.Span;
+import io.zab.benchmarks.replication.JvmCluster;
+import io.zab.benchmarks.voter.Layout;
+import io.zab.benchmarks.voter.Product;
+import io.zab.benchmarks.voter.VoterJvm;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Measures one fault in a new cluster of three voters, each in a JVM on its own host. */
+final class LinkTrial {
+    private static final int FIRST_PORT = 7_400;
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /**
+     * The phases of a trial.
+     *
+     * @param warmUp the load before the fault, whose second half is the baseline
+     * @param grace the time after the fault begins in which writes do not count
+     */
+    record Plan(Duration warmUp, Duration grace, Duration measured, List<String> jvmOptions) {}
+
+    /**
+     * The percentages of prompt writes at the worst healthy voter.
+     *
+     * @param leaderChanges the seconds from the fault's beginning until each new epoch had a serving leader
+     */
+    record Result(double before, double during, List<Double> leaderChanges) {}
+
+    private final JvmCluster cluster;
+    private final List<Double> leaderChanges = new ArrayList<>();
+    private long epoch;
+
+    private LinkTrial(JvmCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static Result run(Product system, LinkFault fault, Plan plan, Path switchProgram, Path directory) throws Exception {
+        int voters = LinkFault.VOTERS.size();
+        Layout layout = new Layout(
+                system,
+                LinkFault.VOTERS.stream().map(Network::address).toList(),
+                IntStream.range(FIRST_PORT, FIRST_PORT + voters * Layout.PORTS_PER_VOTER)
+                        .boxed()
+                        .toList(),
+                directory.toAbsolutePath().toString());
+        List<String> options = new ArrayList<>(plan.jvmOptions());
+        options.add("-D" + VoterJvm.MOUNT_PROPERTY + "=true");
+        try (Network network = new Network(switchProgram, voters);
+                JvmCluster cluster = JvmCluster.start(layout, voters, network::launcher, options)) {
+            return new LinkTrial(cluster).measure(network, fault, plan);
+        }
+    }
+
+    private Result measure(Network network, LinkFault fault, Plan plan) throws Exception {
+        cluster.awaitLeader();
+        for (int voter : LinkFault.VOTERS) {
+            cluster.jvm(voter).startPacedWrites(voter);
+        }
+        long loadStart = Span.now();
+        Span baseline = new Span(loadStart + micros(plan.warmUp()) / 2, loadStart + micros(plan.warmUp()));
+        Thread.sleep(plan.warmUp().plus(PacedWrites.PROMPT).toMillis());
+
+        JvmCluster.Leader leader = cluster.awaitLeader();
+        epoch = leader.epoch();
+        fault.begin(network, leader.voter());
+        long faultStart = Span.now();
+        long graceEnd = faultStart + micros(plan.grace());
+        Span measured = new Span(graceEnd, graceEnd + micros(plan.measured()));
+        while (Span.now() < measured.end() + micros(PacedWrites.PROMPT)) {
+            Thread.sleep(POLL.toMillis());
+            recordNewLeader(faultStart);
+        }
+        List<Integer> healthy = fault.healthyVoters(leader.voter());
+        return new Result(worstPercent(healthy, baseline), worstPercent(healthy, measured), leaderChanges);
+    }
+
+    private void recordNewLeader(long faultStart) throws Exception {
+        for (int voter : LinkFault.VOTERS) {
+            VoterJvm.Status status = cluster.jvm(voter).status(voter);
+            if (status.leader() && status.epoch() > epoch) {
+                epoch = status.epoch();
+                leaderChanges.add((Span.now() - faultStart) / 1e6);
+            }
+        }
+    }
+
+    private double worstPercent(List<Integer> voters, Span period) throws Exception {
+        double worst = 100;
+        for (int voter : voters) {
+            worst = Math.min(worst, cluster.jvm(voter).tally(voter, period).promptPercent());
+        }
+        return worst;
+    }
+
+    private static long micros(Duration duration) {
+        return duration.toNanos() / 1_000;
+    }
+}
