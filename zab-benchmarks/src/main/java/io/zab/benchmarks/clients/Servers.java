@@ -1,31 +1,28 @@
 package io.zab.benchmarks.clients;
 
 import io.zab.benchmarks.cluster.ClientAccess;
+import io.zab.benchmarks.cluster.Loopback;
+import io.zab.benchmarks.cluster.ServerKey;
 import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import io.zab.recipes.CoordinationOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Three servers, each in its own JVM. */
 public final class Servers implements AutoCloseable {
-    private static final String PASSWORD = "benchmark";
-
     private final List<ChildJvm> jvms = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
     private final String certificate;
 
     public Servers(Path directory, boolean tls) throws Exception {
-        certificate = tls ? createKeys(directory).toString() : "";
+        certificate = tls ? ServerKey.create(directory, List.of(Loopback.HOST)).toString() : "";
         String peers = ZabMember.freePeers();
         try {
             for (String id : List.of("1", "2", "3")) {
@@ -38,23 +35,6 @@ public final class Servers implements AutoCloseable {
             close();
             throw e;
         }
-    }
-
-    private static Path createKeys(Path directory) throws Exception {
-        String flags =
-                "-genkeypair -keystore keys.p12 -alias key -keyalg EC -groupname secp256r1 -dname CN=server -ext san=ip:127.0.0.1 -storepass "
-                        + PASSWORD;
-        ProcessBuilder keytool = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        keytool.command().addAll(List.of(flags.split(" ", -1)));
-        Waits.get(keytool.directory(directory.toFile()).start().onExit());
-        return Files.write(
-                directory.resolve("server.der"),
-                keys(directory).getCertificate("key").getEncoded());
-    }
-
-    private static KeyStore keys(Path directory) throws Exception {
-        return KeyStore.getInstance(directory.resolve("keys.p12").toFile(), PASSWORD.toCharArray());
     }
 
     /** Returns the client ports, beginning with the leader's. */
@@ -118,13 +98,7 @@ public final class Servers implements AutoCloseable {
                 request.equals("leads")
                         ? String.valueOf(member.isLeader())
                         : String.valueOf(member.node().status().appliedZxid().value())));
-        SSLContext tls = null;
-        if (Files.exists(directory.resolve("keys.p12"))) {
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(keys(directory), PASSWORD.toCharArray());
-            tls = SSLContext.getInstance("TLS");
-            tls.init(keys.getKeyManagers(), null, null);
-        }
+        SSLContext tls = ServerKey.load(directory);
         member.node().awaitMountsActive(Waits.LIMIT);
         ChildJvm.reply(String.valueOf(ClientAccess.open(member, tls).address().getPort()));
         Thread.currentThread().join();
