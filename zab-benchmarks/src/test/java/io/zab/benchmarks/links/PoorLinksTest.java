@@ -82,7 +82,9 @@ class PoorLinksTest {
             assertThat(cluster.report(second).transfers())
                     .as("the new leader's transfers")
                     .isEmpty();
-            for (int follower : fault.affectedFollowers(first)) {
+            // Two followers exchange no large packets, so that fault is invisible after the transfer.
+            for (int follower :
+                    fault == LinkFault.LARGE_PACKETS ? List.<Integer>of() : fault.affectedFollowers(first)) {
                 Waits.until(
                         "both ends name the link to host " + follower,
                         () -> cluster.report(first).poorLinks().contains(follower)
