@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.zab.concurrent.ThreadLimit;
 import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.loop.EventLoops;
 import io.zab.transport.netty.loop.NameLookup;
@@ -103,7 +104,9 @@ public final class Dialer implements AutoCloseable {
             var unused = names.lookup(server.getHostString())
                     .whenCompleteAsync(
                             (addresses, failure) -> {
-                                if (failure != null) {
+                                if (ThreadLimit.isCause(failure)) {
+                                    end(ThreadLimit.REACHED + " to resolve its host name");
+                                } else if (failure != null) {
                                     end("its host name cannot be resolved. Check the spelling and DNS");
                                 } else if (socket.isOpen()) {
                                     connect(new InetSocketAddress(

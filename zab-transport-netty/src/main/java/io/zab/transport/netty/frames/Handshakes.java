@@ -1,5 +1,6 @@
 package io.zab.transport.netty.frames;
 
+import io.zab.concurrent.ThreadLimit;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
@@ -31,7 +32,12 @@ final class Handshakes {
                     return thread;
                 });
         pool.allowCoreThreadTimeOut(true);
-        return new Handshakes(pool);
+        return new Handshakes(task -> {
+            // At the thread limit the event loop computes the step. A step without a task would shift all later ones.
+            if (!ThreadLimit.tryExecute(pool, task)) {
+                task.run();
+            }
+        });
     }
 
     /** Returns the executor for one socket, which queues one step at a time. */
