@@ -175,19 +175,15 @@ final class CallbackPool {
     }
 
     private Thread newThread(Runnable body) {
-        threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        Thread thread = new Thread(body, name) {
-            @Override
-            public synchronized void start() {
-                threads.add(this);
-                try {
-                    super.start();
-                } catch (OutOfMemoryError e) {
-                    threads.remove(this);
-                    throw e;
-                }
-            }
-        };
+        // This also drops the threads that failed to start. One that is about to start registers itself again.
+        threads.removeIf(thread -> !thread.isAlive());
+        Thread thread = new Thread(
+                () -> {
+                    threads.add(Thread.currentThread());
+                    body.run();
+                },
+                name);
+        threads.add(thread);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dead, failure) -> {
             // An ending thread starts its successor if a task has just arrived.

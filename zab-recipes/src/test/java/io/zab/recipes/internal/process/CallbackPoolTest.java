@@ -2,6 +2,7 @@ package io.zab.recipes.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +38,25 @@ class CallbackPoolTest {
             assertThat(check()).isEqualTo(Long.MAX_VALUE);
             assertThat(wakeUps.getAndSet(0)).isOne();
         }
+    }
+
+    /** Since JDK 21, a pool starts its threads without calling {@code Thread.start()}. */
+    @Test
+    void closeWaitsForARunningCallbackUntilItsLimit() throws Exception {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        pool.execute(() -> {
+            begun.complete(true);
+            released.join();
+        });
+        begun.get();
+
+        long before = System.nanoTime();
+        pool.close();
+        Duration waited = Duration.ofNanos(System.nanoTime() - before);
+        released.complete(true);
+
+        assertThat(waited).isGreaterThan(Duration.ofMillis(900));
     }
 
     @Test
