@@ -12,6 +12,7 @@ import io.zab.protocol.state.PeerContext;
 import io.zab.protocol.sync.HistorySender;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Explains to operators why no leader can be elected yet: which peers are missing, which are not voting members, and
@@ -39,6 +40,10 @@ final class ElectionDiagnostics {
         }
         if (obstacle != null && membership.ids().size() == 1) {
             return "this peer cannot form a cluster: " + obstacle + describeUnlinkedLeader(context) + rejection;
+        }
+        String poorLink = refused == null ? describePoorLinkToLeader(context) : null;
+        if (poorLink != null) {
+            return poorLink;
         }
         String here = describeLinks(context);
         String suspensionReason = context.election.suspensionReason();
@@ -97,6 +102,19 @@ final class ElectionDiagnostics {
                 ? "a majority of the old voters " + members.voters() + " and of the new voters "
                         + membership.newestVoters()
                 : Integer.toString(membership.quorumSize());
+    }
+
+    private static @Nullable String describePoorLinkToLeader(PeerContext context) {
+        for (Links.Link link : context.links.listening()) {
+            PeerId leader = link.latest() == null ? null : link.latest().leader();
+            if (leader != null
+                    && !leader.equals(link.peer)
+                    && context.linkQuality.poor().contains(leader)) {
+                return "the link to the leader, peer " + leader + ", is poor, although peer " + link.peer
+                        + " follows that leader. Check the network between this peer and peer " + leader;
+            }
+        }
+        return null;
     }
 
     /** A leader at level 1 refuses links to peers outside its list, so these see it only through its followers. */

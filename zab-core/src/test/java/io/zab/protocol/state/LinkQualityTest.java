@@ -60,6 +60,17 @@ class LinkQualityTest {
     }
 
     @Test
+    void followerThatIsCutFromTheLeaderGivesThatAsItsReason() {
+        int cut = lab.others().get(0);
+        lab.cut(lab.first, cut);
+        lab.run(10);
+
+        assertThat(lab.cluster.node(cut).peer.status().notReadyReason())
+                .startsWith("the link to the leader, peer " + lab.first + ", is poor")
+                .doesNotContain("no leader", "feature level");
+    }
+
+    @Test
     void delayOfFiveSecondsMakesNoLinkPoor() {
         lab.delay(between(1, 2), 300);
         assertNoPoorLink(lab, 5, 1, 2);
