@@ -118,8 +118,13 @@ final class EndpointTls {
      */
     boolean adopt(TlsConnection connection) {
         connections.add(connection);
-        PeerTrust trust = keys().trust();
+        KeyReloader.Loaded own = reloader.loaded();
+        PeerTrust trust = own.keys().trust();
         String reason = trust == null ? null : whyUntrusted(connection.chain(), trust);
+        // A supplied context does not reveal its trust, so the caller must try again until a newer one receives it.
+        if (trust == null && connection.predates(own)) {
+            reason = "another node of this port verified it with an earlier SSLContext";
+        }
         if (reason != null) {
             connection.fail(reason);
         }

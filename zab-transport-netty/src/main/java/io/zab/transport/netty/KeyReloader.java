@@ -29,7 +29,7 @@ final class KeyReloader {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
     private static final long LOG_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private record Loaded(Object version, TlsKeys keys, X509Certificate firstToExpire) {}
+    record Loaded(Object version, TlsKeys keys, X509Certificate firstToExpire, long atNanos) {}
 
     private final Tls tls;
     private final Supplier<Hello> hello;
@@ -82,6 +82,10 @@ final class KeyReloader {
         return current.keys;
     }
 
+    Loaded loaded() {
+        return current;
+    }
+
     Instant expiry() {
         return Certificates.notAfter(current.firstToExpire);
     }
@@ -92,8 +96,9 @@ final class KeyReloader {
     }
 
     private Loaded load(KeySource.Contents contents) throws KeyException {
+        long now = System.nanoTime();
         TlsKeys keys = contents.parser().parse();
-        Loaded loaded = new Loaded(contents.version(), keys, TlsSelfTest.run(keys, tls, hello.get()));
+        Loaded loaded = new Loaded(contents.version(), keys, TlsSelfTest.run(keys, tls, hello.get()), now);
         if (!contents.warnings().equals(loggedWarnings)) {
             loggedWarnings = contents.warnings();
             loggedWarnings.forEach(warning -> LOG.warn("{}: {}", label, warning));

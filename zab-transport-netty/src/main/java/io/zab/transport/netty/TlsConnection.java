@@ -35,6 +35,9 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
     private volatile @Nullable Runnable task;
     private boolean identified;
 
+    /** The keys with which an inbound handshake began. */
+    private KeyReloader.@Nullable Loaded acceptedWith;
+
     TlsConnection(EndpointTls tls, Connection connection) {
         this.tls = tls;
         this.connection = connection;
@@ -67,7 +70,8 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
             if (dialled != null) {
                 fail("it sent data before the TLS handshake began. Check the address");
             } else if (first == TlsFailures.HANDSHAKE_RECORD) {
-                install(tls.keys().newEngine(false)).fireChannelRead(in.retain());
+                acceptedWith = tls.reloader().loaded();
+                install(acceptedWith.keys().newEngine(false)).fireChannelRead(in.retain());
             } else if (first == PLAINTEXT_FIRST_BYTE && tls.allowsPlaintext()) {
                 tls.forget(this);
                 connection.setTls(null);
@@ -98,6 +102,12 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
     void moveTo(EndpointTls next) {
         tls.forget(this);
         tls = next;
+    }
+
+    /** Whether this inbound connection was verified with keys that the source has since replaced by {@code keys}. */
+    boolean predates(KeyReloader.Loaded keys) {
+        return acceptedWith == null
+                || (!acceptedWith.version().equals(keys.version()) && acceptedWith.atNanos() - keys.atNanos() < 0);
     }
 
     /** Forgets a closed connection and drops its queued step, so that a flood leaves no backlog. */

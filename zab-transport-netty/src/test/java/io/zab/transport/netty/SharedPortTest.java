@@ -26,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -436,6 +438,22 @@ class SharedPortTest {
         open(build(TlsPeers.builder(anyName(OLD.peer(2), "2", OLD, NEW))), 2, "strict");
 
         reported(strict, 0, "is no longer trusted");
+        assertThat(strict.all(LinkEvent.Up.class)).isEmpty();
+    }
+
+    @Test
+    void aNodeDoesNotAcceptACertificateThatOnlyAnOlderSuppliedContextTrusts() {
+        TestKey own = NEW.peer(1);
+        AtomicReference<SSLContext> context = new AtomicReference<>(own.context(OLD, NEW));
+        Tls supplied = Tls.context(context::get).withIdentity((certificate, hello) -> true);
+        NettyTransport one = shared(TlsPeers.builder(supplied).reloadMillis(600_000));
+        openGroups(one, 1);
+        context.set(own.context(NEW));
+        TestPeer strict = open(one, 1, "strict");
+
+        open(build(TlsPeers.builder(anyName(OLD.peer(2), "2", OLD, NEW))), 2, "strict");
+
+        reported(strict, 0, "an earlier SSLContext");
         assertThat(strict.all(LinkEvent.Up.class)).isEmpty();
     }
 }
