@@ -210,7 +210,8 @@ public final class ZabNodeBuilder {
      * peers. Joining an existing cluster never waits.
      *
      * <p>The default is the transport's {@linkplain Transport#reconnectTime() reconnect time}: 2.5 seconds over TCP,
-     * 3.5 on a shared port, and zero in memory. Raise it above the DNS cache time if a node's address changes when it restarts.
+     * 7 on a shared port, and zero in memory. Raise it above the DNS cache time if a node's address changes when it
+     * restarts.
      *
      * @param wait from zero to one hour
      * @return this builder

@@ -101,15 +101,19 @@ final class Shards {
 
     /** Adds a shard unless it exists. It serves once every process has opened it, so all of them must run. */
     CompletableFuture<Void> add(String prefix) {
+        return catalog.propose(new Catalog.Add(checked(prefix), SHARDS_MAX)).thenRunAsync(this::sync, keeper);
+    }
+
+    private static String checked(String prefix) {
         if (!prefix.matches("[\\w.-]{1,64}")) {
             throw new IllegalArgumentException("The prefix " + prefix + " must have 1 to 64 of A-Z a-z 0-9 . _ -");
         }
-        return catalog.propose(new Catalog.Add(prefix, SHARDS_MAX)).thenRunAsync(this::sync, keeper);
+        return prefix;
     }
 
-    /** Removes a shard and deletes its keys. Repeat the call if it fails, because the shard may be sealed already. */
+    /** Removes a shard that serves, and deletes its keys. Repeat a call that fails: the shard may be sealed already. */
     CompletableFuture<Void> remove(String prefix) {
-        return route(prefix)
+        return route(checked(prefix))
                 .thenCompose(shard -> shard.table().propose(new Table.Seal()).thenApply(done -> shard.number()))
                 .thenCompose(number -> catalog.propose(new Catalog.Remove(number)))
                 .thenRunAsync(this::sync, keeper);
@@ -119,13 +123,16 @@ final class Shards {
     private void sync() {
         Catalog.State listed = catalog.read(it -> it.state).join();
         open.forEach((prefix, shard) -> {
-            if (!listed.numbers().containsValue(shard.number())) {
+            boolean failed = shard.node().status().role() == Role.STOPPED; // it is opened again below
+            if (failed || !listed.numbers().containsValue(shard.number())) {
                 open.remove(prefix).node().close();
             }
         });
-        listed.numbers()
-                .forEach((prefix, number) ->
-                        attempt("open " + prefix, () -> open.computeIfAbsent(prefix, absent -> start(number))));
+        // Until a shard is open, its peers keep calling, and each call costs a TLS handshake. So all open at once.
+        Map<String, Integer> numbers = listed.numbers();
+        inParallel(numbers.keySet().stream()
+                .filter(prefix -> !open.containsKey(prefix))
+                .map(prefix -> () -> attempt("open " + prefix, () -> open.put(prefix, start(numbers.get(prefix))))));
         for (int number = 1; number <= listed.lastNumber(); number++) {
             Path files = folder.resolve("shard-" + number);
             if (!listed.numbers().containsValue(number) && Files.exists(files)) {
@@ -148,7 +155,8 @@ final class Shards {
     private void spreadLeaders() {
         for (Shard shard : open.values()) {
             NodeStatus status = shard.node().status();
-            if (isHome(shard.number()) && status.ready() && status.role() == Role.FOLLOWING && !status.diskLow()) {
+            boolean fit = status.ready() && !status.diskLow() && shard.node().admin().poorLinks().isEmpty();
+            if (isHome(shard.number()) && fit && status.role() == Role.FOLLOWING) {
                 shard.node().moveLeadership(self); // the next round repeats a move that has failed
             }
         }
@@ -182,12 +190,12 @@ final class Shards {
         keeper.shutdown();
         catalogNode.close();
         keeper.awaitTermination(1, TimeUnit.MINUTES);
-        List<Thread> closers = open.values().stream()
-                .map(shard -> new Thread(shard.node()::close))
-                .toList();
-        closers.forEach(Thread::start);
-        for (Thread closer : closers) {
-            closer.join(); // close() returns within 5 s
-        }
+        inParallel(open.values().stream().map(shard -> shard.node()::close)); // each returns within 5 s
+    }
+
+    private static void inParallel(Stream<Runnable> tasks) {
+        CompletableFuture.allOf(tasks.map(task -> CompletableFuture.runAsync(task, each -> new Thread(each).start()))
+                        .toArray(CompletableFuture[]::new))
+                .join();
     }
 }

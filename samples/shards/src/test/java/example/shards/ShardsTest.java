@@ -102,6 +102,25 @@ class ShardsTest {
     }
 
     @Test
+    void removingAKeyByMistakeKeepsItsShard() {
+        add("orders");
+        services.get(1).put("orders/18", "paid").join();
+
+        assertThrows(IllegalArgumentException.class, () -> services.get(1).remove("orders/17"));
+
+        assertEquals(Optional.of("paid"), services.get(1).get("orders/18").join());
+    }
+
+    @Test
+    void aShardWhoseNodeHasStoppedIsOpenedAgain() {
+        add("orders");
+
+        services.get(3).open.get("orders").node().close();
+
+        await("the new node", () -> isReady(3, "orders"));
+    }
+
+    @Test
     void aServiceThatMissedARemovalDeletesTheShardAndJoinsItsSuccessor() throws InterruptedException {
         add("orders");
         services.get(3).put("orders/17", "paid").join();

@@ -11,7 +11,7 @@ final class Backoff {
     static final long MAX_MILLIS = 500;
 
     /** The pause after a shared port had no node of this cluster. Each such attempt costs its process a handshake. */
-    static final long NOT_OPEN_MILLIS = 1_500;
+    static final long NOT_OPEN_MILLIS = 5_000;
 
     private final RandomGenerator random;
     private long nextMillis = FIRST_MILLIS;

@@ -233,7 +233,7 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Returns the timeout of one attempt to connect plus the longest backoff. That is 2.5 seconds, or 3.5 with {@link
+     * Returns the timeout of one attempt to connect plus the longest backoff. That is 2.5 seconds, or 7 with {@link
      * Builder#sharePort}.
      */
     @Override
