@@ -155,7 +155,9 @@ final class Shards {
     private void spreadLeaders() {
         for (Shard shard : open.values()) {
             NodeStatus status = shard.node().status();
-            boolean fit = status.ready() && !status.diskLow() && shard.node().admin().poorLinks().isEmpty();
+            boolean fit = status.ready()
+                    && !status.diskLow()
+                    && shard.node().admin().poorLinks().isEmpty();
             if (isHome(shard.number()) && fit && status.role() == Role.FOLLOWING) {
                 shard.node().moveLeadership(self); // the next round repeats a move that has failed
             }
