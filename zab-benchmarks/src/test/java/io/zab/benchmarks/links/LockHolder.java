@@ -3,6 +3,7 @@ package io.zab.benchmarks.links;
 import com.google.gson.Gson;
 import io.zab.FailoverStep;
 import io.zab.NodeStatus;
+import io.zab.NotAppliedException;
 import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -169,8 +171,19 @@ public final class LockHolder {
                 List.copyOf(stepDowns));
     }
 
+    /** The leader refuses a change while its followers are briefly silent, as after a stall of the machine. */
     private boolean change(VoterChange change) throws Exception {
-        Waits.get(node.admin().change(change, Waits.LIMIT));
+        Waits.until("the voters are changed", () -> {
+            try {
+                Waits.get(node.admin().change(change, Waits.LIMIT));
+                return true;
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof NotAppliedException) {
+                    return false;
+                }
+                throw e;
+            }
+        });
         return true;
     }
 
