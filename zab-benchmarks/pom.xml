@@ -19,7 +19,7 @@
     <jraft.version>1.4.1</jraft.version>
     <gson.version>2.15.0</gson.version>
     <amqp-client.version>5.38.0</amqp-client.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <rocksdb.version>8.8.1</rocksdb.version>
 
     <maven.install.skip>true</maven.install.skip>

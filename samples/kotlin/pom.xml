@@ -7,7 +7,7 @@
   <version>1</version>
 
   <properties>
-    <kotlin.version>2.3.0</kotlin.version>
+    <kotlin.version>2.3.21</kotlin.version>
     <!-- Records need a target of 17. -->
     <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
