@@ -9,6 +9,7 @@ enum VolumeRow {
     W4("4 writers at the leader", 4),
     W16("16 writers at the leader", 16),
     FOLLOWER_W16("16 writers at a follower", 16),
+    RANDOM("Random writes at the leader", 0),
     DISTANT("Random writes with a distant quorum", 0),
     SNAPSHOTS("Random writes at a follower", 0);
 

@@ -81,11 +81,11 @@ class VolumesCommandTest {
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
     void everySystemPaysARoundTripAndASyncForEachWrite(String system) {
-        int status = run("--rows=w1,follower-w16,distant --sync=50 --round-trip=50 --rate=100 --systems=" + system);
+        int status = run("--rows=w1,follower-w16,random,distant --sync=50 --round-trip=50 --rate=100 --systems=" + system);
 
         assertThat(status).as(err.toString()).isZero();
         assertThat(out.toString().lines().filter(line -> line.matches("\\| (1|Random).*")))
-                .hasSize(3)
+                .hasSize(4)
                 .allMatch(line -> Double.parseDouble(line.split("\\|", -1)[4]) >= 0.9);
         assertThat(directory).isEmptyDirectory();
     }
