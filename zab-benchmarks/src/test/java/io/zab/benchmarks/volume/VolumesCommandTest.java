@@ -81,7 +81,8 @@ class VolumesCommandTest {
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
     void everySystemPaysARoundTripAndASyncForEachWrite(String system) {
-        int status = run("--rows=w1,follower-w16,random,distant --sync=50 --round-trip=50 --rate=100 --systems=" + system);
+        int status =
+                run("--rows=w1,follower-w16,random,distant --sync=50 --round-trip=50 --rate=100 --systems=" + system);
 
         assertThat(status).as(err.toString()).isZero();
         assertThat(out.toString().lines().filter(line -> line.matches("\\| (1|Random).*")))
