@@ -166,6 +166,22 @@ class LeaderLinkCheckTest {
     }
 
     @Test
+    void leaderStaysIfTheOtherwiseBestVoterHasAPoorLinkToAFollowerThatItServesWell() {
+        LinkLab lab = lab(5);
+        List<Integer> others = lab.others();
+        lab.cut(lab.first, others.get(2));
+        lab.cut(lab.first, others.get(3));
+        // The two served followers still hear each other, so only the grade of their link rules them out.
+        lab.delay(between(others.get(0), others.get(1)), 150);
+
+        lab.run(30);
+
+        assertThat(lab.poorLinksOf(lab.first)).containsExactly(others.get(2), others.get(3));
+        assertThat(lab.poorLinksOf(others.get(0))).containsExactly(others.get(1));
+        assertThat(transfers(lab)).isZero();
+    }
+
+    @Test
     void slowLeaderStaysIfEveryOtherVoterIsCutFromAFollower() {
         LinkLab lab = lab(5);
         List<Integer> others = lab.others();
