@@ -42,7 +42,7 @@ class BadLinksRunsTest {
     @Test
     @Tag("long")
     void mostRunsMoveTheLeadershipAndAllKeepTheInvariants() {
-        int seeds = (int) TestSize.of(150, 2000);
+        int seeds = TestSize.of(150, 2000);
 
         assertThat(failures(1, seeds)).isEmpty();
         assertThat(runsWithATransfer).hasValueGreaterThan(seeds / 2);
