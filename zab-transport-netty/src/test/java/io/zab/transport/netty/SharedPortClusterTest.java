@@ -255,7 +255,7 @@ class SharedPortClusterTest {
 
         await(
                 "the reason in the status",
-                () -> String.valueOf(node(1, "gg1").status().notReadyReason()).contains("most similar name is \"g1\""));
+                () -> String.valueOf(node(1, "gg1").status().notReadyReason()).contains("no node of cluster \"gg1\""));
     }
 
     @Test

@@ -192,14 +192,21 @@ class SharedPortTest {
                 .isEqualTo(Backoff.NOT_OPEN_MILLIS - Backoff.MAX_MILLIS);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"oders", "Orders", "order", "my-orders"})
-    void aMistypedNameIsAnsweredWithTheMostSimilarOne(String mistyped) {
-        NettyTransport one = shared(plaintext());
-        List.of("offers", "users", "orders", "carts").forEach(cluster -> open(one, 1, cluster));
+    @Test
+    void aMistypedNameReachesTheIdentityCheckUnchangedAndRevealsNoOpenCluster() {
+        List<String> checked = new CopyOnWriteArrayList<>();
+        open(
+                shared(secured(1).callerFilter((certificate, hello, source) -> {
+                    checked.add(hello.cluster());
+                    return null;
+                })),
+                1,
+                "orders");
 
-        assertThat(reported(open(build(plaintext()), 2, mistyped), 1, "no node of cluster \"" + mistyped))
-                .contains("correct the address or cluster(...)", "most similar name is \"orders\"");
+        assertThat(reported(open(build(secured(2)), 2, "oders"), 1, "no node of cluster \"oders"))
+                .contains("correct the address or cluster(...)")
+                .doesNotContain("orders");
+        assertThat(checked).containsOnly("oders");
     }
 
     // ---- Opening and closing
@@ -390,9 +397,7 @@ class SharedPortTest {
                     .as("an open cluster answers like one that is not open")
                     .isEqualTo(refusalOf(caller, "absent"));
         }
-        assertThat(refusalOf(caller, "secret-2").toString())
-                .contains("no node of cluster")
-                .doesNotContain("similar");
+        assertThat(refusalOf(caller, "secret-2").toString()).contains("no node of cluster");
         assertThat(secret.all(LinkEvent.Up.class)).isEmpty();
     }
 
