@@ -258,8 +258,13 @@ public final class NettyTransport implements Transport {
         return bindMillis;
     }
 
+    boolean owns(NettyEndpoint endpoint) {
+        return endpoints.contains(endpoint);
+    }
+
     void onEndpointClosed(NettyEndpoint endpoint, long untilNanos) {
         endpoints.remove(endpoint);
+        PortBinder.forget(endpoint);
         release(untilNanos);
     }
 

@@ -20,6 +20,8 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +37,11 @@ final class PortBinder {
     private static final long RETRY_MILLIS = 100;
     private static final String BIND_HOST =
             "set the listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")";
+    private static final String SHARE_PORT = "Nodes share a port only if each has its own cluster(...) name, and all"
+            + " use one transport from NettyTransport.builder().sharePort()";
+
+    /** The address that each endpoint in this JVM has bound or is binding. It only serves to explain a conflict. */
+    private static final Map<NettyEndpoint, InetSocketAddress> CLAIMS = new ConcurrentHashMap<>();
 
     private final ServerBootstrap bootstrap;
     private final NettyEndpoint endpoint;
@@ -68,6 +75,7 @@ final class PortBinder {
         try {
             while (true) {
                 InetSocketAddress bind = new InetSocketAddress(resolve(), address.port());
+                CLAIMS.put(endpoint, bind);
                 Future<Channel> bound = joinOrBind(bind);
                 if (bound.isSuccess()) {
                     return bound.getNow();
@@ -77,7 +85,15 @@ final class PortBinder {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StartException("Interrupted while waiting to listen on " + address.hostAndPort(), e);
+        } finally {
+            if (!transport.owns(endpoint)) {
+                forget(endpoint); // It was closed before its last claim.
+            }
         }
+    }
+
+    static void forget(NettyEndpoint closed) {
+        CLAIMS.remove(closed);
     }
 
     /** Of several addresses, prefers one of this host that other hosts can reach. */
@@ -167,11 +183,14 @@ final class PortBinder {
         // The operating system may translate the text, but the epoll transport adds the number of EADDRINUSE.
         if (message.contains("in use") || message.contains("error(-98)")) {
             String inUse = "port " + bind.getPort() + " is in use";
+            String otherPort = "give peer " + self + " another port in peers(...) or bindPort(...)";
+            String remedy = ". Stop the process that uses it, or " + otherPort;
+            if (hasRival(bind)) {
+                inUse += " by another node of this process. " + SHARE_PORT;
+                remedy = ". Otherwise close that node, or " + otherPort;
+            }
             if (!pause(portMillis, inUse)) {
-                throw new StartException(
-                        at + inUse + ". Stop the process that uses it, or give peer " + self
-                                + " another port in peers(...) or bindPort(...)",
-                        cause);
+                throw new StartException(at + inUse + remedy, cause);
             }
         } else if (AddressCodec.dependsOnDns(address) && !isLocal(bind.getAddress())) {
             String foreign = "its host name " + address.host() + " resolves to "
@@ -186,6 +205,27 @@ final class PortBinder {
                             + BIND_HOST,
                     cause);
         }
+    }
+
+    /** Returns whether an endpoint in this JVM claims the same port, and cannot share it with this one. */
+    private boolean hasRival(InetSocketAddress bind) {
+        return CLAIMS.entrySet().stream()
+                .anyMatch(claim -> claim.getKey() != endpoint
+                        && overlap(claim.getValue(), bind)
+                        && !(claim.getValue().equals(bind) && canShareWith(claim.getKey())));
+    }
+
+    private static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
+        return one.getPort() == other.getPort()
+                && (one.equals(other)
+                        || one.getAddress().isAnyLocalAddress()
+                        || other.getAddress().isAnyLocalAddress());
+    }
+
+    private boolean canShareWith(NettyEndpoint other) {
+        return transport.sharedPorts() != null
+                && transport.owns(other)
+                && !other.hello().cluster().equals(endpoint.hello().cluster());
     }
 
     /** Waits before a retry. Returns false at once if {@code limitMillis} have passed since the first attempt. */

@@ -282,18 +282,36 @@ class SharedPortTest {
 
         assertThatThrownBy(() -> open(one, 1, "same"))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("is in use");
+                .hasMessageContainingAll("is in use", "sharePort()", "cluster(...)");
         exchange(open(build(plaintext()), 2, "same"), first);
     }
 
-    @Test
-    void withoutTheSettingANodeOfAnotherClusterFindsThePortInUse() {
-        NettyTransport one = build(plaintext().bindMillis(5_000));
-        open(one, 1, "first");
+    @ParameterizedTest
+    @CsvSource({"false, true", "false, false", "true, false"})
+    void aPortThatAnotherNodeOfThisProcessHoldsIsBlamedOnTheSettings(boolean sharePort, boolean sameTransport) {
+        NettyTransport.Builder builder = plaintext().bindMillis(5_000);
+        NettyTransport first = sharePort ? shared(builder) : build(builder);
+        NettyTransport second = sameTransport ? first : build(builder);
+        open(first, 1, "first");
 
-        assertThatThrownBy(() -> open(one, 1, "second"))
+        assertThatThrownBy(() -> open(second, 1, "second"))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("is in use");
+                .hasMessageContainingAll("is in use", "sharePort()", "cluster(...)")
+                .hasMessageNotContaining("Stop the process");
+        assertThat(peers.logged("WARN").get(0)).contains("cannot listen yet", "sharePort()", "cluster(...)");
+    }
+
+    @Test
+    void aPortThatNoNodeHoldsIsBlamedOnAnotherProcess() throws IOException {
+        NettyTransport one = shared(plaintext().bindMillis(5_000));
+        open(one, 1, "closed").close();
+        open(one, 3, "elsewhere");
+
+        try (ServerSocket other = new ServerSocket(peers.address(1).port(), 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> open(one, 1, "first"))
+                    .hasMessageContainingAll("port " + other.getLocalPort() + " is in use", "Stop the process")
+                    .hasMessageNotContaining("sharePort()");
+        }
     }
 
     /** A restarted process has one node at first, and all groups of its peers call that one. */
