@@ -3,6 +3,7 @@ package io.zab.protocol;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.DriverSettings.LinkPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,6 +17,20 @@ public final class LinkLab {
 
     private static final int ROUND_MILLIS = 10;
 
+    private static final int FOR_EVER_MILLIS = 100_000_000;
+
+    /** The timeouts of the sample with many shards. */
+    public static final PeerSettings.Timings SLOW_HEARTBEAT = new PeerSettings.Timings(
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(9),
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(10),
+            Duration.ofMillis(25),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(3));
+
     public final LocalCluster cluster;
     public final int first;
     private final SplittableRandom random;
@@ -24,16 +39,20 @@ public final class LinkLab {
         this(size, 1, LinkPolicy.ALLOW_TIME, id -> true);
     }
 
-    /** Returns once the cluster has been healthy for 25 s. */
     public LinkLab(int size, long seed, LinkPolicy policy, IntPredicate timesPings) {
+        this(size, seed, policy, OnePeer.TIMINGS, timesPings);
+    }
+
+    /** Returns once the cluster has been healthy for 250 heartbeat intervals. */
+    public LinkLab(int size, long seed, LinkPolicy policy, PeerSettings.Timings timings, IntPredicate timesPings) {
         random = new SplittableRandom(seed);
         var driver = new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, false, policy);
-        cluster = new LocalCluster(size, 2, driver, timesPings);
+        cluster = new LocalCluster(size, 2, driver, timings, timesPings);
         cluster.roundMillis = ROUND_MILLIS;
         cluster.nodes.values().forEach(node -> node.clockOffset = random.nextLong() >>> 2);
         heal();
         cluster.runUntil(cluster::allReady);
-        run(25);
+        run(timings.heartbeat().toMillis() / 4.0);
         first = leader();
     }
 
@@ -70,6 +89,14 @@ public final class LinkLab {
         return cluster.node(id).peer.poorLinks().stream().map(PeerId::value).toList();
     }
 
+    /** Returns how often a leader has given way because of its links. A restart forgets those of that node. */
+    public long transfers() {
+        return cluster.nodes.values().stream()
+                .flatMap(node -> node.details.stream())
+                .filter(detail -> detail.contains("poor links"))
+                .count();
+    }
+
     /** A set of directions. */
     public interface Links {
         boolean has(int from, int to);
@@ -95,6 +122,16 @@ public final class LinkLab {
         add((from, to) -> links.has(from, to) && random.nextInt(100) < percent ? RETRANSMISSION_MILLIS : 0);
     }
 
+    /** Drops all packets silently. A node closes the connection after a while, and nothing opens a new one. */
+    public void drop(Links links) {
+        delay(links, FOR_EVER_MILLIS);
+    }
+
+    /** Holds all packets back until the lab is healed, as TCP does with those that are dropped. */
+    public void stall(Links links) {
+        cluster.stalled = links;
+    }
+
     private void add(IntBinaryOperator more) {
         IntBinaryOperator before = cluster.delayMillis;
         cluster.delayMillis = (from, to) -> before.applyAsInt(from, to) + more.applyAsInt(from, to);
@@ -106,6 +143,13 @@ public final class LinkLab {
 
     public void reconnect(int a, int b) {
         cut(a, b);
+        cluster.connect(PeerId.of(a), PeerId.of(b));
+    }
+
+    /** Cuts a link, runs for this time, and connects it again. */
+    public void reconnectAfter(double seconds, int a, int b) {
+        cut(a, b);
+        run(seconds);
         cluster.connect(PeerId.of(a), PeerId.of(b));
     }
 
@@ -121,5 +165,6 @@ public final class LinkLab {
     public void heal() {
         cluster.delayMillis = (from, to) -> 0;
         cluster.paused = id -> false;
+        cluster.stalled = (from, to) -> false;
     }
 }

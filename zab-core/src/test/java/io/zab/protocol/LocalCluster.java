@@ -56,12 +56,16 @@ public final class LocalCluster {
     public IntPredicate paused = id -> false;
 
     /** Whether a node's transport carries timed pings. */
+    /** The directions whose delayed messages wait. */
+    LinkLab.Links stalled = (from, to) -> false;
+
     private final IntPredicate timesPings;
 
     private record Delayed(long due, Runnable delivery) {}
 
     private final Map<List<PeerId>, ArrayDeque<Delayed>> delayed = new LinkedHashMap<>();
     private final DriverSettings driver;
+    private final PeerSettings.Timings timings;
 
     public LocalCluster(int size) {
         this(size, 1);
@@ -69,10 +73,12 @@ public final class LocalCluster {
 
     /** Starts founders 1 to {@code size} at this feature level. */
     public LocalCluster(int size, int level) {
-        this(size, level, DriverSettings.NONE, id -> false);
+        this(size, level, DriverSettings.NONE, OnePeer.TIMINGS, id -> false);
     }
 
-    public LocalCluster(int size, int level, DriverSettings driver, IntPredicate timesPings) {
+    public LocalCluster(
+            int size, int level, DriverSettings driver, PeerSettings.Timings timings, IntPredicate timesPings) {
+        this.timings = timings;
         this.driver = driver;
         this.timesPings = timesPings;
         SortedSet<PeerId> founders =
@@ -90,8 +96,7 @@ public final class LocalCluster {
         stop(id);
         BootId boot = OnePeer.boot(++starts);
         PeerSettings.Limits limits = PeerSettings.Limits.defaults();
-        Node node = new Node(
-                new PeerSettings(PeerId.of(id), listed, 0, boot, 1 << 20, OnePeer.TIMINGS, limits, level), disk);
+        Node node = new Node(new PeerSettings(PeerId.of(id), listed, 0, boot, 1 << 20, timings, limits, level), disk);
         node.peer.start(now);
         nodes.put(node.id, node);
         for (Node other : nodes.values()) {
@@ -136,6 +141,8 @@ public final class LocalCluster {
         Long link = node(a.value()).linked.remove(b);
         if (link != null) {
             node(b.value()).linked.remove(a);
+            delayed.remove(List.of(a, b));
+            delayed.remove(List.of(b, a));
             node(a.value()).peer.linkDown(b, link, "cut");
             node(b.value()).peer.linkDown(a, link, "cut");
         }
@@ -177,9 +184,9 @@ public final class LocalCluster {
         }
         for (var lane : List.copyOf(delayed.entrySet())) {
             ArrayDeque<Delayed> queue = lane.getValue();
-            while (!queue.isEmpty()
-                    && queue.getFirst().due() <= now
-                    && !paused.test(lane.getKey().get(1).value())) {
+            int from = lane.getKey().get(0).value();
+            int to = lane.getKey().get(1).value();
+            while (!queue.isEmpty() && queue.getFirst().due() <= now && !paused.test(to) && !stalled.has(from, to)) {
                 queue.removeFirst().delivery().run();
             }
         }
@@ -318,7 +325,10 @@ public final class LocalCluster {
 
         @Override
         public void disconnect(PeerId other, long link, String reason) {
-            throw new AssertionError(reason);
+            if (delayMillis == null) {
+                throw new AssertionError(reason);
+            }
+            work.addLast(() -> LocalCluster.this.disconnect(id, other));
         }
 
         @Override
