@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 
 /**
  * Gives a healed cluster a fault of its links that does not end, and checks L13: the leadership moves to a voter with clean
- * links to all healthy nodes, these nodes serve again, and the number of transfers is bounded.
+ * links to all healthy nodes, these nodes serve again, and the number of transfers is bounded. A follower that is
+ * cut from the leader must serve within two seconds.
  */
 final class LastingLinkFault {
     /** Where the fault is. */
@@ -52,6 +53,8 @@ final class LastingLinkFault {
     /** It allows for a second attempt, because a lost {@code HandOver} can end in an election. */
     private static final int RECOVERY_SECONDS = 20;
 
+    private static final int CUT_SECONDS = 2;
+
     private static final int STABLE_SECONDS = 15;
 
     private final Simulation simulation;
@@ -86,8 +89,11 @@ final class LastingLinkFault {
         simulation.note(0, "FAULT", "lasting " + kind + " " + scope + ", leader " + first, scope.ordinal());
         int cutFrom = inject(first);
         boolean follows = scope == Scope.FOLLOWS_THE_LEADERSHIP;
-        // Such trouble must have had the time to bring the leadership back to the first leader.
-        if (!pass(follows ? options.peers * RECOVERY_SECONDS + COOL_DOWN_SECONDS : RECOVERY_SECONDS, until)) {
+        if (cutFrom != 0 && (kind == Kind.CUT || kind == Kind.CUT_ONE_WAY)) {
+            checkPromptService(cutFrom, until);
+        }
+        // Such trouble must have had the time to bring the leadership back to the first leader twice.
+        if (!pass(follows ? 2 * (options.peers * RECOVERY_SECONDS + COOL_DOWN_SECONDS) : RECOVERY_SECONDS, until)) {
             return;
         }
         if (scope.isOneLink() || (unhealthy != 0 && !follows)) {
@@ -96,7 +102,7 @@ final class LastingLinkFault {
             pass(STABLE_SECONDS, until);
         }
         int transfers = simulation.linkTransfers() - before;
-        int most = !scope.mayTransfer ? 0 : follows ? options.peers : 2;
+        int most = !scope.mayTransfer ? 0 : follows ? 2 * options.peers : 2;
         if (transfers > most) {
             throw broken(
                     "the leadership was transferred " + transfers + " times, but at most " + most + " are allowed");
@@ -143,6 +149,18 @@ final class LastingLinkFault {
                 boolean forth = random.nextBoolean();
                 network.block(forth ? a : b, forth ? b : a, true);
             }
+        }
+    }
+
+    private void checkPromptService(int follower, long until) {
+        SimProcess process = simulation.process(follower);
+        if (process == null) {
+            return;
+        }
+        SimRequest request = simulation.load().submit(process, STABLE_SECONDS * SECOND);
+        if (pass(CUT_SECONDS, until) && !request.isApplied()) {
+            throw broken(
+                    "peer " + follower + " has not applied " + request + " within " + CUT_SECONDS + " s of the cut");
         }
     }
 

@@ -178,7 +178,7 @@ final class Machines {
                     own,
                     mounts,
                     health,
-                    options.badLinks ? DriverSettings.LinkPolicy.GIVE_WAY : DriverSettings.LinkPolicy.IGNORE,
+                    options.gradesLinks ? DriverSettings.LinkPolicy.GIVE_WAY : DriverSettings.LinkPolicy.IGNORE,
                     () -> choices.nextInt(4) > 0);
             if (choices.nextInt(4) == 0 && !options.loaded) {
                 long nanos =

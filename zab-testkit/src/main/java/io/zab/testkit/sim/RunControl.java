@@ -61,6 +61,11 @@ public final class RunControl {
         }
     }
 
+    /** Drops all that one peer sends to another, until the cluster is healed. */
+    public void blockLink(int from, int to) {
+        simulation.network().block(from, to, true);
+    }
+
     /** Asks the peer's process, if it has one, to transfer leadership to the target. */
     public void transferLeadership(int peer, int target) {
         SimProcess process = simulation.process(peer);
