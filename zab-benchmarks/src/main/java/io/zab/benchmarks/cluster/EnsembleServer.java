@@ -8,13 +8,17 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.Leader;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
@@ -26,6 +30,7 @@ public final class EnsembleServer extends QuorumPeerMain {
     private static final int SYNC_LIMIT_MILLIS = 10_000;
 
     private final String address;
+    private final Path data;
     private final Future<Boolean> running;
     private volatile @Nullable QuorumPeer peer;
 
@@ -66,7 +71,7 @@ public final class EnsembleServer extends QuorumPeerMain {
         System.setProperty("zookeeper.jmx.log4j.disable", "true");
         System.setProperty("zookeeper.forceSync", "yes");
 
-        Path data = Files.createDirectories(directory.resolve("zookeeper-" + (index + 1)));
+        data = Files.createDirectories(directory.resolve("zookeeper-" + (index + 1)));
         Files.writeString(data.resolve("myid"), String.valueOf(index + 1));
         Properties settings = new Properties();
         settings.putAll(Map.of(
@@ -113,6 +118,10 @@ public final class EnsembleServer extends QuorumPeerMain {
         return address;
     }
 
+    public Path dataDirectory() {
+        return data;
+    }
+
     /** Returns whether the server accepts clients. Throws the cause if it could not start. */
     public boolean isServing() throws Exception {
         if (running.isDone()) {
@@ -139,6 +148,21 @@ public final class EnsembleServer extends QuorumPeerMain {
         QuorumPeer current = peer;
         ZooKeeperServer server = current == null ? null : current.getActiveServer();
         return server == null ? 0 : server.getLastProcessedZxid();
+    }
+
+    /** Returns the packets on this leader's current connection with another server, or 0 if there is none. */
+    public long packetsWith(long serverId) {
+        QuorumPeer current = peer;
+        Leader leader = current == null ? null : current.leader;
+        if (leader == null) {
+            return 0;
+        }
+        return leader.getLearners().stream()
+                .map(LearnerHandler::getLearnerHandlerInfo)
+                .filter(info -> Long.valueOf(serverId).equals(info.get("sid")))
+                .flatMap(info -> Stream.of(info.get("packets_sent"), info.get("packets_received")))
+                .mapToLong(packets -> ((Number) Objects.requireNonNull(packets)).longValue())
+                .sum();
     }
 
     /** Stops the server and waits for its main thread. */

@@ -7,6 +7,8 @@ import io.zab.benchmarks.voter.VoterJvm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** The observers of a cluster. The first has a JVM of its own, so that it can be stalled, and the rest share one. */
 final class ObserverJvms implements AutoCloseable {
@@ -18,19 +20,20 @@ final class ObserverJvms implements AutoCloseable {
      */
     record Placement(List<String> launcher, Path directory) {}
 
+    /** The words with which zab's leader rejects an observer for its memory, or for the fixed limit. */
+    private static final List<String> LEADER_IS_FULL = List.of("has no memory for another", "which is the limit");
+
     private final Layout layout;
-    private final int count;
     private final List<VoterJvm> jvms = new ArrayList<>();
 
-    private ObserverJvms(Layout layout, int count) {
+    private ObserverJvms(Layout layout) {
         this.layout = layout;
-        this.count = count;
     }
 
-    static ObserverJvms start(Layout voters, int count, Placement placement, List<String> jvmOptions) throws Exception {
-        Layout layout = new Layout(
-                voters.product(), voters.ports(), placement.directory().toString());
-        ObserverJvms observers = new ObserverJvms(layout, count);
+    static ObserverJvms start(Layout voters, Placement placement, List<String> jvmOptions) throws Exception {
+        Layout layout = voters.withDirectory(placement.directory());
+        int count = layout.observers();
+        ObserverJvms observers = new ObserverJvms(layout);
         try {
             while (observers.jvms.size() < Math.min(count, 2)) {
                 observers.jvms.add(new VoterJvm(placement.launcher(), jvmOptions));
@@ -54,15 +57,40 @@ final class ObserverJvms implements AutoCloseable {
         return jvm(0).process();
     }
 
+    /** Returns the messages that the first observer has counted, or 0 if there is none. */
+    long messagesOfFirst() throws Exception {
+        return jvms.isEmpty() ? 0 : jvm(0).observerMessages(layout.voters());
+    }
+
+    /** Waits until every observer serves. Fails as soon as the leader rejects one because it admits no more. */
+    void awaitAdmission() throws Exception {
+        awaitEach("serves", status -> {
+            String reason = status.notReadyReason();
+            if (reason != null && LEADER_IS_FULL.stream().anyMatch(reason::contains)) {
+                throw new IllegalStateException("The leader does not admit " + layout.observers()
+                        + " observers. Use fewer, or a larger heap, such as --jvm-option=-Xmx2g. An observer reports: "
+                        + reason);
+            }
+            return status.epoch() > 0;
+        });
+    }
+
     /** Waits until every observer serves in {@code epoch} or a later one, and has applied up to {@code position}. */
     void await(long epoch, long position) throws Exception {
-        for (int observer = 0; observer < count; observer++) {
+        awaitEach(
+                "has reached epoch " + epoch + " and position " + position,
+                status -> status.epoch() >= epoch && status.position() >= position);
+    }
+
+    private void awaitEach(String what, Predicate<VoterJvm.Status> condition) throws Exception {
+        for (int observer = 0; observer < layout.observers(); observer++) {
             VoterJvm jvm = jvm(observer);
             int index = layout.voters() + observer;
-            Waits.until("observer " + (observer + 1) + " has caught up", () -> {
-                VoterJvm.Status status = jvm.status(index);
-                return status.epoch() >= epoch && status.position() >= position;
-            });
+            try {
+                Waits.until("observer " + (observer + 1) + " " + what, () -> condition.test(jvm.status(index)));
+            } catch (TimeoutException e) {
+                throw new IllegalStateException(e.getMessage() + ". It reports " + jvm.status(index), e);
+            }
         }
     }
 

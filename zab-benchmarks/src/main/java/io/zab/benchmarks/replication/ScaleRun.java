@@ -1,121 +1,207 @@
 package io.zab.benchmarks.replication;
 
+import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.load.Timing;
-import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.support.WarmUp;
+import io.zab.benchmarks.voter.Layout;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
+import io.zab.benchmarks.voter.TimedWrites;
 import io.zab.benchmarks.voter.VoterJvm;
+import io.zab.benchmarks.voter.WriteCost;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** Measures one cluster of three voters and some observers. */
 final class ScaleRun {
     static final int IN_FLIGHT = 64;
+    static final int RANDOM_PER_SECOND = 200;
+    private static final int VOTERS = 3;
     private static final int PAYLOAD_BYTES = 1024;
     private static final int REPETITIONS = 3;
 
-    /**
-     * The figures of one cluster. CPU times are those of the leader's JVM.
-     *
-     * @param single with one write in flight, so that each write is a batch of its own
-     * @param loaded with {@link #IN_FLIGHT} writes in flight
-     * @param catchUpMillis the longest time from the end of {@code loaded} until every observer had applied it
-     * @param stalled as {@code loaded}, from the moment that one observer is stopped; null without observers
-     */
-    record Result(
-            int observers,
-            Throughput single,
-            Throughput loaded,
-            double catchUpMillis,
-            @Nullable Throughput stalled,
-            List<LeaderKills.Kill> kills) {}
+    /** Lets the work that follows a load end before idle time is measured. */
+    private static final Duration SETTLE = Duration.ofMillis(500);
+
+    /** What to measure in each cluster. */
+    record Plan(List<ScaleRow> rows, WarmUp warmUp, Timing timing, int kills, List<String> jvmOptions) {}
+
+    /** One cluster. */
+    record Subject(Product system, int observers) {
+        String label() {
+            return system.label() + ", " + observers + " observers";
+        }
+    }
+
+    /** The repetitions of each measurement in one cluster. A list is empty if its row was not selected. */
+    static final class Result {
+        final Subject subject;
+
+        /** With one write in flight, so that each write is a batch of its own. */
+        final List<Throughput> single = new ArrayList<>();
+
+        /** With {@link #IN_FLIGHT} writes in flight. */
+        final List<Throughput> loaded = new ArrayList<>();
+
+        /** As {@link #loaded}, from the moment that one observer is stopped. */
+        final List<Throughput> stalled = new ArrayList<>();
+
+        /** The time from the end of {@link #loaded} until every observer had applied it. */
+        final List<Double> loadedCatchUpMillis = new ArrayList<>();
+
+        final List<WriteCost> lone = new ArrayList<>();
+        final List<WriteCost> random = new ArrayList<>();
+
+        /** The messages between the leader and one observer per write of {@link #lone}. */
+        final List<Double> messagesPerLoneWrite = new ArrayList<>();
+
+        /** The time from the end of {@link #lone} or {@link #random} until every observer had applied it. */
+        final List<Double> timedCatchUpMillis = new ArrayList<>();
+
+        final List<Double> idleCpuMillisPerSecond = new ArrayList<>();
+        final List<LeaderKills.Kill> kills = new ArrayList<>();
+
+        Result(Subject subject) {
+            this.subject = subject;
+        }
+    }
 
     private final JvmCluster voters;
     private final ObserverJvms observers;
-    private final Timing timing;
+    private final Plan plan;
+    private final Result result;
+    private final JvmCluster.Leader leader;
 
-    private ScaleRun(JvmCluster voters, ObserverJvms observers, Timing timing) {
+    private ScaleRun(JvmCluster voters, ObserverJvms observers, Plan plan, Subject subject) throws Exception {
         this.voters = voters;
         this.observers = observers;
-        this.timing = timing;
+        this.plan = plan;
+        result = new Result(subject);
+        observers.awaitAdmission();
+        leader = voters.awaitLeader();
     }
 
     static Result measure(
-            int count,
-            WarmUp warmUp,
-            Timing timing,
-            int kills,
-            List<String> jvmOptions,
-            Path directory,
-            ObserverJvms.Placement placement)
+            Subject subject, Plan plan, Path directory, ObserverJvms.Placement placement, Consumer<String> progress)
             throws Exception {
-        List<String> voterOptions = new ArrayList<>(jvmOptions);
+        List<Integer> ports = Loopback.freePorts((VOTERS + subject.observers()) * Layout.PORTS_PER_VOTER);
+        int firstObserverPort = VOTERS * Layout.PORTS_PER_VOTER;
+        Layout layout = new Layout(
+                        subject.system(),
+                        ports.subList(0, firstObserverPort),
+                        directory.toAbsolutePath().toString())
+                .withObservers(ports.subList(firstObserverPort, ports.size()));
+        List<String> voterOptions = new ArrayList<>(plan.jvmOptions());
         voterOptions.add("-D" + VoterJvm.DYNAMIC_PROPERTY + "=true");
-        try (JvmCluster voters = JvmCluster.start(Product.ZAB, Workload.THREE_JVMS, directory, voterOptions);
-                ObserverJvms observers = ObserverJvms.start(voters.layout(), count, placement, jvmOptions)) {
-            return new ScaleRun(voters, observers, timing).run(count, warmUp, kills);
+        try (JvmCluster voters = JvmCluster.start(layout, VOTERS, jvm -> List.of(), voterOptions);
+                ObserverJvms observers = ObserverJvms.start(layout, placement, plan.jvmOptions())) {
+            return new ScaleRun(voters, observers, plan, subject).run(progress);
         }
     }
 
-    private Result run(int count, WarmUp warmUp, int kills) throws Exception {
-        awaitObservers();
-        JvmCluster.Leader leader = voters.awaitLeader();
+    private Result run(Consumer<String> progress) throws Exception {
         for (int inFlight : List.of(IN_FLIGHT, 1)) {
-            warmUp.run(
-                    count + " observers, " + inFlight + " in flight",
-                    turn -> load(leader, inFlight, turn).perSecond());
-        }
-        awaitObservers();
-        List<Throughput> loaded = new ArrayList<>();
-        List<Throughput> stalled = new ArrayList<>();
-        List<Throughput> single = new ArrayList<>();
-        double catchUpMillis = 0;
-        // The loads alternate, because the speed of the disk drifts.
-        for (int repetition = 0; repetition < REPETITIONS; repetition++) {
-            loaded.add(load(leader, IN_FLIGHT, timing));
-            long ended = System.nanoTime();
-            awaitObservers();
-            catchUpMillis = Math.max(catchUpMillis, (System.nanoTime() - ended) / 1e6);
-            if (count > 0) {
-                // No warm-up, because the leader soon drops a stalled observer.
-                observers.first().pause();
-                stalled.add(load(leader, IN_FLIGHT, new Timing(Duration.ZERO, timing.measured())));
-                observers.first().resume();
+            plan.warmUp().run(result.subject.label() + ", " + inFlight + " in flight", turn -> {
+                double rate = load(inFlight, turn).perSecond();
+                // ZooKeeper queues all that its observers have not applied, so their lag must not add up.
                 awaitObservers();
-            }
-            single.add(load(leader, 1, timing));
+                return rate;
+            });
+        }
+        // The loads alternate, because the speed of the disk drifts.
+        for (int repetition = 1; repetition <= REPETITIONS; repetition++) {
+            progress.accept("repetition " + repetition + " of " + REPETITIONS);
+            measureLoads();
         }
         if (!voters.awaitLeader().equals(leader)) {
             throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
         }
-        LeaderKills killer = new LeaderKills(voters, timing.measured(), timing.measured());
-        List<LeaderKills.Kill> failovers = new ArrayList<>();
-        while (failovers.size() < kills) {
+        if (plan.rows().contains(ScaleRow.FAILOVER)) {
+            killLeaders(progress);
+        }
+        return result;
+    }
+
+    private void measureLoads() throws Exception {
+        if (plan.rows().contains(ScaleRow.THROUGHPUT)) {
+            measureThroughput();
+        }
+        if (plan.rows().contains(ScaleRow.LONE)) {
+            measureLoneWrites();
+        }
+        if (plan.rows().contains(ScaleRow.RANDOM)) {
+            result.random.add(timeWrites(0, RANDOM_PER_SECOND));
+        }
+        if (plan.rows().contains(ScaleRow.IDLE)) {
+            result.idleCpuMillisPerSecond.add(measureIdleCpu());
+        }
+    }
+
+    private void measureThroughput() throws Exception {
+        result.loaded.add(load(IN_FLIGHT, plan.timing()));
+        result.loadedCatchUpMillis.add(awaitObservers());
+        if (result.subject.observers() > 0) {
+            // No warm-up, because the leader soon drops a stalled observer.
+            observers.first().pause();
+            result.stalled.add(
+                    load(IN_FLIGHT, new Timing(Duration.ZERO, plan.timing().measured())));
+            observers.first().resume();
+            awaitObservers();
+        }
+        result.single.add(load(1, plan.timing()));
+        awaitObservers();
+    }
+
+    private void measureLoneWrites() throws Exception {
+        long messagesBefore = observerMessages();
+        WriteCost cost = timeWrites(1, 0);
+        result.lone.add(cost);
+        if (result.subject.observers() > 0) {
+            result.messagesPerLoneWrite.add((double) (observerMessages() - messagesBefore) / cost.acknowledged());
+        }
+    }
+
+    private long observerMessages() throws Exception {
+        return leaderJvm().observerMessages(leader.voter()) + observers.messagesOfFirst();
+    }
+
+    private WriteCost timeWrites(int callers, int perSecond) throws Exception {
+        Timing timing = plan.timing();
+        TimedWrites.Load load = new TimedWrites.Load(
+                callers,
+                perSecond,
+                PAYLOAD_BYTES,
+                timing.warmUp().toMillis(),
+                timing.measured().toMillis());
+        WriteCost cost = leaderJvm().measureCost(leader.voter(), load);
+        result.timedCatchUpMillis.add(awaitObservers());
+        return cost;
+    }
+
+    private double measureIdleCpu() throws Exception {
+        Thread.sleep(SETTLE.toMillis());
+        long cpuBefore = leaderJvm().nodeCpuNanos();
+        long start = System.nanoTime();
+        Thread.sleep(plan.timing().measured().toMillis());
+        return 1e3 * (leaderJvm().nodeCpuNanos() - cpuBefore) / (System.nanoTime() - start);
+    }
+
+    private void killLeaders(Consumer<String> progress) throws Exception {
+        Duration load = plan.timing().measured();
+        LeaderKills killer = new LeaderKills(voters, load, load);
+        while (result.kills.size() < plan.kills()) {
+            progress.accept("kill " + (result.kills.size() + 1) + " of " + plan.kills());
             LeaderKills.Kill kill = killer.next();
             observers.await(kill.epoch() + 1, 0);
-            failovers.add(kill);
+            result.kills.add(kill);
         }
-        return new Result(
-                count, median(single), median(loaded), catchUpMillis, count == 0 ? null : median(stalled), failovers);
     }
 
-    /** Returns the median of each figure, and the sum of the errors. */
-    private static Throughput median(List<Throughput> loads) {
-        return new Throughput(
-                Figures.median(loads, Throughput::perSecond),
-                Figures.median(loads, Throughput::p50Millis),
-                Figures.median(loads, Throughput::p999Millis),
-                Figures.median(loads, Throughput::cpuMicros),
-                loads.stream().mapToLong(Throughput::errors).sum(),
-                null);
-    }
-
-    private Throughput load(JvmCluster.Leader leader, int inFlight, Timing length) throws Exception {
-        VoterJvm jvm = voters.jvm(leader.voter());
+    private Throughput load(int inFlight, Timing length) throws Exception {
+        VoterJvm jvm = leaderJvm();
         List<Long> pids = List.of(jvm.process().pid());
         long measuredMillis = length.measured().toMillis();
         return jvm.measure(
@@ -124,10 +210,17 @@ final class ScaleRun {
                         inFlight, PAYLOAD_BYTES, false, false, length.warmUp().toMillis(), measuredMillis, pids));
     }
 
-    private void awaitObservers() throws Exception {
-        JvmCluster.Leader leader = voters.awaitLeader();
+    private VoterJvm leaderJvm() {
+        return voters.jvm(leader.voter());
+    }
+
+    /** Waits until every observer has applied what the leader has, and returns the milliseconds that this took. */
+    private double awaitObservers() throws Exception {
+        long start = System.nanoTime();
+        JvmCluster.Leader current = voters.awaitLeader();
         observers.await(
-                leader.epoch(),
-                voters.jvm(leader.voter()).status(leader.voter()).position());
+                current.epoch(),
+                voters.jvm(current.voter()).status(current.voter()).position());
+        return (System.nanoTime() - start) / 1e6;
     }
 }

@@ -25,17 +25,28 @@ public final class WarmUp {
     }
 
     private final Duration limit;
+    private final Duration turnLength;
     private final Runner runner;
     private final LongSupplier clock;
     private final LongSupplier compilerNanos;
     private final StringBuilder notes = new StringBuilder();
 
     public WarmUp(Duration limit, Runner runner) {
-        this(limit, runner, System::nanoTime, new CompilerTime()::nanos);
+        this(limit, TURN, runner);
+    }
+
+    /** Creates a warm-up with turns of another length than the usual 5 s. */
+    public WarmUp(Duration limit, Duration turnLength, Runner runner) {
+        this(limit, turnLength, runner, System::nanoTime, new CompilerTime()::nanos);
     }
 
     WarmUp(Duration limit, Runner runner, LongSupplier clock, LongSupplier compilerNanos) {
+        this(limit, TURN, runner, clock, compilerNanos);
+    }
+
+    private WarmUp(Duration limit, Duration turnLength, Runner runner, LongSupplier clock, LongSupplier compilerNanos) {
         this.limit = limit;
+        this.turnLength = turnLength;
         this.runner = runner;
         this.clock = clock;
         this.compilerNanos = compilerNanos;
@@ -68,7 +79,7 @@ public final class WarmUp {
 
     private double rateOf(Turn turn) throws Exception {
         try {
-            return turn.rate(new Timing(Duration.ZERO, Collections.min(List.of(TURN, limit))));
+            return turn.rate(new Timing(Duration.ZERO, Collections.min(List.of(turnLength, limit))));
         } catch (EmptySampleException e) {
             return 0;
         }

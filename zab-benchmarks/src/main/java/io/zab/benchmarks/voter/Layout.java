@@ -12,9 +12,19 @@ import java.util.stream.IntStream;
  * @param hosts the address of each voter; only zab and ZooKeeper can use others than the loopback address
  * @param ports {@link #PORTS_PER_VOTER} consecutive ports for each voter in turn
  * @param directory the parent of the voters' data directories
+ * @param observerPorts as many ports for each observer, of which only ZooKeeper makes use
  */
-public record Layout(Product product, List<String> hosts, List<Integer> ports, String directory) {
+public record Layout(
+        Product product, List<String> hosts, List<Integer> ports, String directory, List<Integer> observerPorts) {
     public static final int PORTS_PER_VOTER = 3;
+
+    /** The observers may keep their files in memory, so they share this much log between two snapshots. */
+    private static final long OBSERVERS_LOG_BYTES = 256 << 20;
+
+    /** Describes a cluster without observers. */
+    public Layout(Product product, List<String> hosts, List<Integer> ports, String directory) {
+        this(product, hosts, ports, directory, List.of());
+    }
 
     /** Puts all voters on the loopback address. */
     public Layout(Product product, List<Integer> ports, String directory) {
@@ -23,6 +33,24 @@ public record Layout(Product product, List<String> hosts, List<Integer> ports, S
 
     public int voters() {
         return ports.size() / PORTS_PER_VOTER;
+    }
+
+    /** Adds observers on the loopback address. Their indexes follow those of the voters. */
+    public Layout withObservers(List<Integer> portsOfObservers) {
+        return new Layout(product, hosts, ports, directory, portsOfObservers);
+    }
+
+    public Layout withDirectory(Path parent) {
+        return new Layout(product, hosts, ports, parent.toString(), observerPorts);
+    }
+
+    public int observers() {
+        return observerPorts.size() / PORTS_PER_VOTER;
+    }
+
+    /** Returns the bytes of log after which an observer takes a snapshot. */
+    long observerSnapshotBytes() {
+        return OBSERVERS_LOG_BYTES / observers();
     }
 
     /** Returns the first port of each voter. */

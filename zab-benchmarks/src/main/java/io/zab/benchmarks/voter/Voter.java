@@ -5,6 +5,7 @@ import io.zab.benchmarks.load.Span;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** One running voter of a system, with a client that uses only this voter. It runs until its JVM is killed. */
 interface Voter {
@@ -46,6 +47,11 @@ interface Voter {
 
     boolean isLeader();
 
+    /** Returns why this voter accepts no requests now, if the system reports that. */
+    default @Nullable String notReadyReason() {
+        return null;
+    }
+
     /** Returns false for a follower of a system that does not {@linkplain Product#forwardsWrites forward writes}. */
     default boolean acceptsWrites() {
         return true;
@@ -53,6 +59,14 @@ interface Voter {
 
     /** Returns a number that grows as this voter applies writes. It is comparable between the voters of a cluster. */
     long position();
+
+    /**
+     * Returns the messages so far between the leader and the first observer, if this node is the one that counts them.
+     * That is the observer in zab, and the leader in ZooKeeper. Every other node returns 0.
+     */
+    default long observerMessages() {
+        return 0;
+    }
 
     /** Prepares the client for requests in the current epoch. */
     default void connect() throws Exception {}

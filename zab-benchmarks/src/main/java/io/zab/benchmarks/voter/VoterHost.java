@@ -28,6 +28,7 @@ public final class VoterHost {
     private final Map<Integer, Voter> voters = new HashMap<>();
     private final Map<Integer, Writing> writers = new HashMap<>();
     private final Map<Integer, PacedWrites> pacedWrites = new HashMap<>();
+    private final NodeCpu nodeCpu = new NodeCpu();
 
     private VoterHost() {}
 
@@ -57,10 +58,13 @@ public final class VoterHost {
             }
             case STATUS -> {
                 Voter voter = voter(index);
-                yield new VoterJvm.Status(voter.epoch(), voter.isLeader(), voter.position());
+                yield new VoterJvm.Status(voter.epoch(), voter.isLeader(), voter.position(), voter.notReadyReason());
             }
             case MEASURE -> measure(voter(index), JSON.fromJson(argument, VoterJvm.Load.class));
             case TIME_WRITES -> timeWrites(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
+            case MEASURE_COST -> measureCost(voter(index), JSON.fromJson(argument, TimedWrites.Load.class));
+            case NODE_CPU -> nodeCpu.nanos();
+            case OBSERVER_MESSAGES -> voter(index).observerMessages();
             case START_PACED_WRITES -> {
                 Voter voter = voter(index);
                 voter.connect();
@@ -104,6 +108,12 @@ public final class VoterHost {
         byte[] payload = payload(load.payloadBytes());
         voter.connect();
         return TimedWrites.run(load, reply -> voter.write(payload, reply));
+    }
+
+    private WriteCost measureCost(Voter voter, TimedWrites.Load load) throws Exception {
+        byte[] payload = payload(load.payloadBytes());
+        voter.connect();
+        return WriteCost.measure(load, reply -> voter.write(payload, reply), nodeCpu::nanos);
     }
 
     private static CompletableFuture<?> write(Voter voter, byte[] payload) throws Exception {

@@ -31,6 +31,9 @@ public final class VoterJvm implements AutoCloseable {
         STATUS,
         MEASURE,
         TIME_WRITES,
+        MEASURE_COST,
+        NODE_CPU,
+        OBSERVER_MESSAGES,
         START_PACED_WRITES,
         TALLY,
         RESIZE_STATE,
@@ -45,8 +48,13 @@ public final class VoterJvm implements AutoCloseable {
      *
      * @param epoch the epoch or term in which it accepts requests, or 0
      * @param position a number that grows as it applies writes
+     * @param notReadyReason why it accepts no requests, if the system reports that
      */
-    public record Status(long epoch, boolean leader, long position) {}
+    public record Status(
+            long epoch,
+            boolean leader,
+            long position,
+            @Nullable String notReadyReason) {}
 
     /**
      * A load to measure.
@@ -113,6 +121,22 @@ public final class VoterJvm implements AutoCloseable {
     public TimedWrites.Result timeWrites(int voter, TimedWrites.Load load) throws Exception {
         Duration length = Duration.ofMillis(load.rampMillis() + load.measuredMillis());
         return call(Command.TIME_WRITES, voter, load, TimedWrites.Result.class, length);
+    }
+
+    /** Runs a load at a voter, and returns its latency and its cost. */
+    public WriteCost measureCost(int voter, TimedWrites.Load load) throws Exception {
+        Duration length = Duration.ofMillis(load.rampMillis() + load.measuredMillis());
+        return call(Command.MEASURE_COST, voter, load, WriteCost.class, length);
+    }
+
+    /** Returns the CPU time so far, as {@link NodeCpu} counts it. */
+    public long nodeCpuNanos() throws Exception {
+        return call(Command.NODE_CPU, 0, true, Long.class, Duration.ZERO);
+    }
+
+    /** Returns {@link Voter#observerMessages} of a node. */
+    public long observerMessages(int voter) throws Exception {
+        return call(Command.OBSERVER_MESSAGES, voter, true, Long.class, Duration.ZERO);
     }
 
     /** Starts {@link PacedWrites} at a voter. */

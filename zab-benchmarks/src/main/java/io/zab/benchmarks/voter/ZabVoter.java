@@ -3,6 +3,7 @@ package io.zab.benchmarks.voter;
 import io.zab.FailoverStep;
 import io.zab.Mount;
 import io.zab.NodeStatus;
+import io.zab.Reason;
 import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -20,11 +21,15 @@ final class ZabVoter implements Voter {
     /** Observers share a JVM, so each gets less than the default half of the heap. */
     private static final long OBSERVER_MEMORY_BYTES = 64 << 20;
 
+    private static final long DEFAULT_SNAPSHOT_TRANSACTIONS = 100_000;
+    private static final int SEGMENTS_PER_SNAPSHOT = 4;
+
     private final WriteCounter counter = new WriteCounter();
     private final @Nullable Mount<Orders.Command, Long, Orders> orders =
             Boolean.getBoolean(VoterJvm.TYPED_PROPERTY) ? Orders.mount() : null;
     private final @Nullable Mount<byte[], Long, PayloadCounter> payloads =
             Boolean.getBoolean(VoterJvm.MOUNT_PROPERTY) ? PayloadCounter.mount() : null;
+    private final MessageCounter messages = new MessageCounter();
     private final ZabNode node;
 
     /** Created on demand, so that the other measurements run without a listener. */
@@ -35,10 +40,13 @@ final class ZabVoter implements Voter {
                 .cluster("benchmark")
                 .peers(ZabMember.peers(layout.hosts(), layout.firstPorts()))
                 .dataDir(layout.path().resolve("zab-" + (index + 1)))
-                .transport(transport)
+                .transport(index == layout.voters() ? messages.wrap(transport) : transport)
                 .stateMachine(counter);
         if (index >= layout.voters()) {
-            builder.observer().memoryBudget(OBSERVER_MEMORY_BYTES);
+            builder.observer()
+                    .memoryBudget(OBSERVER_MEMORY_BYTES)
+                    .snapshotEvery(DEFAULT_SNAPSHOT_TRANSACTIONS, layout.observerSnapshotBytes())
+                    .segmentBytes(layout.observerSnapshotBytes() / SEGMENTS_PER_SNAPSHOT);
         } else if (Boolean.getBoolean(VoterJvm.DYNAMIC_PROPERTY)) {
             builder.id(index + 1).dynamicMembership();
         } else {
@@ -67,8 +75,26 @@ final class ZabVoter implements Voter {
     }
 
     @Override
+    public @Nullable String notReadyReason() {
+        NodeStatus status = node.status();
+        if (status.ready()) {
+            return null;
+        }
+        return status.roleChanges().stream()
+                .filter(change -> change.reason() == Reason.REFUSED_BY_LEADER)
+                .reduce((earlier, later) -> later)
+                .map(refusal -> status.notReadyReason() + ". Its last rejection was: " + refusal.detail())
+                .orElseGet(status::notReadyReason);
+    }
+
+    @Override
     public long position() {
         return node.status().appliedZxid().value();
+    }
+
+    @Override
+    public long observerMessages() {
+        return messages.messages();
     }
 
     @Override

@@ -1,8 +1,13 @@
 package io.zab.benchmarks.voter;
 
 import io.zab.benchmarks.cluster.EnsembleServer;
+import io.zab.benchmarks.cluster.Loopback;
 import io.zab.benchmarks.load.Waits;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.zookeeper.CreateMode;
@@ -13,13 +18,20 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import org.jspecify.annotations.Nullable;
 
-/** A ZooKeeper server, and a client session that reaches it over a loopback socket. */
+/**
+ * A ZooKeeper server, and a client session that reaches it over a loopback socket. An index after the voters makes it
+ * an observer.
+ */
 final class ZooKeeperVoter implements Voter {
     private static final String PATH = "/value";
     private static final int TICK_MILLIS = 2_000;
     private static final int SESSION_MILLIS = 30_000;
 
+    /** ZooKeeper counts the transactions between snapshots. The writes beside observers have this size. */
+    private static final int WRITE_BYTES = 1024;
+
     private final EnsembleServer server;
+    private final int firstObserverId;
     private volatile @Nullable ZooKeeper session;
 
     ZooKeeperVoter(int index, Layout layout, boolean tuned) throws Exception {
@@ -28,7 +40,34 @@ final class ZooKeeperVoter implements Voter {
         if (tuned) {
             EnsembleServer.tune();
         }
-        server = new EnsembleServer(index, layout.hosts(), layout.ports(), layout.path(), TICK_MILLIS, Map.of());
+        firstObserverId = layout.voters() + 1;
+        boolean observer = index >= layout.voters();
+        if (observer) {
+            System.setProperty("zookeeper.snapCount", String.valueOf(layout.observerSnapshotBytes() / WRITE_BYTES));
+        }
+        List<String> hosts = new ArrayList<>(layout.hosts());
+        hosts.addAll(Collections.nCopies(layout.observers(), Loopback.HOST));
+        List<Integer> ports = new ArrayList<>(layout.ports());
+        ports.addAll(layout.observerPorts());
+        server = new EnsembleServer(index, hosts, ports, layout.path(), TICK_MILLIS, observerKeys(observer, layout));
+        if (observer) {
+            var unused = Waits.inThread("purge", () -> ZooKeeperLogs.keepPurging(server.dataDirectory()));
+        }
+    }
+
+    /** Returns the keys of {@code zoo.cfg} that mark the servers after the voters as observers. */
+    private static Map<String, String> observerKeys(boolean observer, Layout layout) {
+        Map<String, String> keys = new HashMap<>();
+        if (observer) {
+            keys.put("peerType", "observer");
+        }
+        for (int i = 0; i < layout.observers(); i++) {
+            List<Integer> ports = layout.observerPorts().subList(3 * i, 3 * i + 3);
+            keys.put(
+                    "server." + (layout.voters() + i + 1),
+                    Loopback.HOST + ":" + ports.get(1) + ":" + ports.get(2) + ":observer");
+        }
+        return keys;
     }
 
     @Override
@@ -44,6 +83,11 @@ final class ZooKeeperVoter implements Voter {
     @Override
     public long position() {
         return server.lastApplied();
+    }
+
+    @Override
+    public long observerMessages() {
+        return server.packetsWith(firstObserverId);
     }
 
     /** Opens a new session. The old one would add a random pause of up to a second before it reconnects. */
