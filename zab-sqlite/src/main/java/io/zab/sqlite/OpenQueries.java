@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the views of queries, transactions and cursors, and decides whether the pages that they hold back in the WAL need a
- * {@link PageFlusher}. The {@link WriteAheadLog} guards it.
+ * {@link PageFlusher}. {@link QueryAdmission} guards it.
  *
  * <p>SQLite syncs the database only after a commit that finds no older view. So short queries that keep overlapping hold back as many pages
  * as one long query.

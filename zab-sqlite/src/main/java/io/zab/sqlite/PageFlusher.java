@@ -45,6 +45,7 @@ final class PageFlusher implements AutoCloseable {
     private final Path file;
     private final Writer writer;
     private final WriteAheadLog wal;
+    private final QueryAdmission admission;
     private final Fsync fsync;
 
     /** How many views in a row have begun on a large WAL and held pages back. */
@@ -71,6 +72,7 @@ final class PageFlusher implements AutoCloseable {
         this.file = file;
         this.writer = writer;
         this.wal = wal;
+        admission = wal.admission;
         this.fsync = fsync;
     }
 
@@ -83,7 +85,7 @@ final class PageFlusher implements AutoCloseable {
             lateViews.set(0);
         }
         Database view = Database.view(file, writer.db.setup());
-        wal.countCopies(1);
+        admission.countCopies(1);
         view.closer = () -> {
             view.closer = () -> {};
             boolean heldPages = wal.commits() != commits && wal.bytes() > WriteAheadLog.ORDINARY_BYTES;
@@ -102,11 +104,11 @@ final class PageFlusher implements AutoCloseable {
 
     /** Opens a pin if queries hold many pages back. Apply thread. */
     void afterCommit() {
-        if (System.nanoTime() - retryAt >= 0 && wal.needsFlush()) {
+        if (System.nanoTime() - retryAt >= 0 && admission.needsFlush()) {
             try {
                 Database view = Database.view(file, writer.db.setup());
-                long queries = wal.beginFlushForQueries();
-                wal.countCopies(1);
+                long queries = admission.beginFlushForQueries();
+                admission.countCopies(1);
                 start(view, queries);
             } catch (SQLException | RuntimeException e) {
                 warnOfDelay(e); // The commit has succeeded, so this must not stop the node.
@@ -133,7 +135,7 @@ final class PageFlusher implements AutoCloseable {
             pin = view;
         } catch (IOException | OutOfMemoryError e) {
             warnOfDelay(e);
-            wal.onUnpinned();
+            admission.onUnpinned();
             release(view);
         }
     }
@@ -141,9 +143,9 @@ final class PageFlusher implements AutoCloseable {
     private void flush(Database view, AsynchronousFileChannel channel, long queries) {
         try {
             do {
-                wal.awaitQueries(queries);
+                admission.awaitQueries(queries);
                 runRounds(view, channel);
-                queries = heldByQueries ? wal.beginFlushForQueries() : 0;
+                queries = heldByQueries ? admission.beginFlushForQueries() : 0;
             } while (!finish(false));
             return;
         } catch (InterruptedException closing) {
@@ -187,7 +189,7 @@ final class PageFlusher implements AutoCloseable {
         writer.db.execute("PRAGMA main.user_version = " + writer.db.number("PRAGMA main.user_version"));
         long frames = Long.parseLong(
                 writer.db.rows("PRAGMA main.wal_checkpoint(PASSIVE)").get(0)[2]);
-        heldByQueries = wal.onCopied(frames * (FRAME_HEADER_BYTES + writer.db.number("PRAGMA main.page_size")));
+        heldByQueries = admission.onCopied(frames * (FRAME_HEADER_BYTES + writer.db.number("PRAGMA main.page_size")));
         return wal.bytes();
     }
 
@@ -211,14 +213,14 @@ final class PageFlusher implements AutoCloseable {
         } catch (SQLException e) {
             LOG.warn("Cannot close a view of {}. Restart this node if its WAL keeps growing", file, e);
         }
-        wal.onUnpinned();
+        admission.onUnpinned();
     }
 
     private void release(Database view) throws SQLException {
         try {
             view.connection.close();
         } finally {
-            wal.countCopies(-1);
+            admission.countCopies(-1);
         }
     }
 

@@ -9,6 +9,7 @@
  *       {@code LogFunctions} makes them deterministic, and {@code Failures} decides whether an error rejects it or stops the node.
  *   <li>Scripts: {@code Migrations} records them, {@code TrialSchema} compiles them in advance, and {@code Script} runs one.
  *   <li>Reads: {@code Readers} lends a {@code Reader} to each query, and to the {@code SourceConnection}s of a {@code ReadSource}.
+ *       {@code QueryAdmission} delays them while the WAL is large.
  *   <li>Files: {@code WriteAheadLog} syncs and bounds the WAL, {@code Contents} writes the rows for a comparison, and {@code ExistingFile}
  *       moves a file in.
  * </ul>
