@@ -32,6 +32,9 @@ final class QueryAdmission {
     /** Whether one of those views is the pin of a flush for queries. No query waits for any other. */
     private boolean flushesForQueries;
 
+    /** Whether that flush follows one that has copied a large WAL, so that queries which passed it have prevented a reset. */
+    private boolean flushIsRepeated;
+
     /** How much of the WAL the last flush has copied. */
     private long flushedBytes;
 
@@ -50,6 +53,7 @@ final class QueryAdmission {
     /**
      * Overlapping queries keep SQLite from ever reusing the WAL. So while that is large, a new query waits for the open ones, unless one of
      * them has already run far longer than any other. A query that may be long also waits for their flush, because it would fill the next gap.
+     * Short queries pass the first flush, but wait for a repeated one, because together they fill every gap too.
      *
      * @param waitNanos a third of the query's time. If the WAL keeps growing, a query that may be one of the long ones waits longer
      */
@@ -86,7 +90,7 @@ final class QueryAdmission {
     }
 
     private boolean awaitsReset(long waitNanos) {
-        boolean awaitsFlush = flushesForQueries && mayBeLong(waitNanos);
+        boolean awaitsFlush = flushesForQueries && (flushIsRepeated || mayBeLong(waitNanos));
         return wal.needsReset() && copies <= (awaitsFlush ? 1 : 0);
     }
 
@@ -146,6 +150,7 @@ final class QueryAdmission {
     long beginFlushForQueries() {
         synchronized (wal) {
             flushesForQueries = true;
+            flushIsRepeated = flushedBytes > LARGE_BYTES;
             lateFlushes += flushedBytes > 2 * LARGE_BYTES ? 1 : 0;
             return queries.begun();
         }

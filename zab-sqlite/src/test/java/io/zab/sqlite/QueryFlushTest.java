@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteErrorCode;
@@ -170,6 +171,43 @@ class QueryFlushTest {
     }
 
     @Test
+    void shortQueryPassesTheFirstFlushOfALargeWal() throws Exception {
+        Reader report = begin(0);
+        grow(70);
+        report.close();
+
+        Call wal = syncs.next(WAL);
+        assertThat(shortQueryWaits()).isFalse();
+        wal.succeed();
+        syncs.next(PAGES);
+        assertThat(shortQueryWaits()).isFalse();
+    }
+
+    /** If short queries kept passing, each would cause another flush, and the queries that wait would never get their reset. */
+    @ParameterizedTest
+    @CsvSource({"20, false", "70, true", "140, true"})
+    void shortQueryWaitsForARepeatedFlushOnlyIfTheWalIsLarge(int megabytes, boolean waits) throws Exception {
+        Reader report = begin(0);
+        grow(megabytes);
+        report.close();
+        Call first = syncs.next(WAL);
+        Reader passing = begin(0);
+        update(ROWS);
+        first.succeed();
+        Call pages = syncs.next(PAGES);
+        passing.close();
+        pages.succeed();
+
+        Call repeated = syncs.next(WAL);
+        assertThat(shortQueryWaits()).isEqualTo(waits);
+        repeated.succeed();
+        syncs.next(PAGES).succeed();
+
+        assertNextCommitResetsTheWal();
+        assertThat(shortQueryWaits()).isFalse();
+    }
+
+    @Test
     void walIsResetAlthoughEachQueryBeginsDuringTheFlushOfTheLast() throws Exception {
         Reader report = begin(0);
         grow(140);
@@ -256,6 +294,15 @@ class QueryFlushTest {
         Reader reader = readers().lend(() -> false);
         reader.beginView(true, waitNanos);
         return reader;
+    }
+
+    /** A query checks for cancellation before each wait, so this needs no clock. Its deadline is too short for a long query. */
+    private boolean shortQueryWaits() throws SQLException {
+        var checked = new AtomicBoolean();
+        QueryAdmission admission = readers().wal.admission;
+        admission.admit(checked, 1, () -> checked.compareAndSet(false, true));
+        admission.release(checked);
+        return checked.get();
     }
 
     private long sum(long waitNanos) throws SQLException {
