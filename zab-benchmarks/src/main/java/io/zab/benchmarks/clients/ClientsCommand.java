@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,7 +74,8 @@ public final class ClientsCommand extends Subcommand {
         DataDirectory data = new DataDirectory(commandLine, directory);
         Runner runner = new Runner(commandLine.getErr());
         for (Row row : rows) {
-            runner.log(row.name(), "starting");
+            Consumer<String> progress = text -> runner.log(row.name(), text);
+            progress.accept("starting");
             if (row == Row.ISOLATION) {
                 isolation.run(runner, data, caseTime);
                 continue;
@@ -83,10 +85,11 @@ public final class ClientsCommand extends Subcommand {
                     () -> data.inSubdirectory(root -> {
                         try (Servers servers = new Servers(root, tls);
                                 Balancer balancer = servers.newBalancer();
-                                Holders holders = new Holders(servers, balancer, row == Row.NEIGHBOUR ? 32 : 1_024)) {
+                                Holders holders = new Holders(
+                                        balancer, servers.certificate(), row == Row.NEIGHBOUR ? 32 : 1_024, progress)) {
                             switch (row) {
-                                case FAILOVER -> failover(servers, balancer, holders, timing);
-                                case IDLE -> idle(servers, holders, timing);
+                                case FAILOVER -> failover(servers, balancer, holders, timing, progress);
+                                case IDLE -> idle(servers, holders, timing, progress);
                                 default -> neighbour(servers, balancer, holders, timing);
                             }
                             return true;
@@ -99,8 +102,9 @@ public final class ClientsCommand extends Subcommand {
         return runner.status();
     }
 
-    private void failover(Servers servers, Balancer balancer, Holders holders, Timing timing) throws Exception {
-        holders.add(clients);
+    private void failover(Servers servers, Balancer balancer, Holders holders, Timing timing, Consumer<String> progress)
+            throws Exception {
+        holders.growTo(clients);
         for (boolean freeze : List.of(true, false)) {
             Thread.sleep(timing.warmUp().toMillis());
             holders.requireAllHolds();
@@ -111,6 +115,8 @@ public final class ClientsCommand extends Subcommand {
             } else {
                 leader.kill();
             }
+            progress.accept(
+                    "the leader is " + (freeze ? "frozen" : "killed") + "; waiting " + FAULT_MILLIS / 1_000 + " s");
             Thread.sleep(FAULT_MILLIS);
             holders.requireAllHolds();
             table.add(String.format(
@@ -125,11 +131,10 @@ public final class ClientsCommand extends Subcommand {
         }
     }
 
-    private void idle(Servers servers, Holders holders, Timing timing) throws Exception {
-        int running = 0;
+    private void idle(Servers servers, Holders holders, Timing timing, Consumer<String> progress) throws Exception {
         for (int count : List.of(clients / 10, clients)) {
-            holders.add(count - running);
-            running = count;
+            holders.growTo(count);
+            progress.accept("measuring " + count + " idle clients");
             Thread.sleep(timing.warmUp().toMillis());
             long zxid = servers.appliedZxid();
             long cpu = servers.cpuNanos();
@@ -147,7 +152,7 @@ public final class ClientsCommand extends Subcommand {
     }
 
     private void neighbour(Servers servers, Balancer balancer, Holders holder, Timing timing) throws Exception {
-        holder.add(1);
+        holder.growTo(1);
         byte[] value = new byte[MESSAGE_BYTES];
         try (Balancer own = servers.newBalancer();
                 Zab neighbour = ClientAccess.connect(own.port(), "neighbour", servers.certificate())) {
