@@ -34,6 +34,11 @@ enum LinkFault {
         return followers(leader).subList(affectsBothLinks ? 0 : 1, 2);
     }
 
+    /** Returns whether the fault cuts one follower from the leader, entirely or for large packets. */
+    boolean cutsFollower() {
+        return !affectsBothLinks;
+    }
+
     /** Returns the voters that have a healthy link, so that some choice of leader lets them all write promptly. */
     List<Integer> healthyVoters(int leader) {
         return affectsBothLinks ? followers(leader) : VOTERS;

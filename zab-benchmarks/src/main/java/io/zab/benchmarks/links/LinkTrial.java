@@ -9,6 +9,7 @@ import io.zab.benchmarks.voter.VoterJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -29,15 +30,24 @@ final class LinkTrial {
      * The percentages of prompt writes at the worst healthy voter.
      *
      * @param leaderChanges the seconds from the fault's beginning until each new epoch had a serving leader
+     * @param outageSeconds the longest time without a successful write at the last affected follower
+     * @param keptLock whether that follower has kept its lock; false for a system that takes none
      */
-    record Result(double before, double during, List<Double> leaderChanges) {}
+    record Result(double before, double during, List<Double> leaderChanges, double outageSeconds, boolean keptLock) {}
 
     private final JvmCluster cluster;
+    private final boolean takesLocks;
     private final List<Double> leaderChanges = new ArrayList<>();
     private long epoch;
 
-    private LinkTrial(JvmCluster cluster) {
+    private LinkTrial(JvmCluster cluster, Product system) {
         this.cluster = cluster;
+        takesLocks = takesLocks(system);
+    }
+
+    /** ZooKeeper's locks belong to clients, which could move to another server. */
+    static boolean takesLocks(Product system) {
+        return !system.isPeer();
     }
 
     static Result run(Product system, LinkFault fault, Plan plan, Path switchProgram, Path directory) throws Exception {
@@ -51,15 +61,19 @@ final class LinkTrial {
                 directory.toAbsolutePath().toString());
         List<String> options = new ArrayList<>(plan.jvmOptions());
         options.add("-D" + VoterJvm.MOUNT_PROPERTY + "=true");
+        options.add("-D" + VoterJvm.RECIPES_PROPERTY + "=true");
         try (Network network = new Network(switchProgram, voters);
                 JvmCluster cluster = JvmCluster.start(layout, voters, network::launcher, options)) {
-            return new LinkTrial(cluster).measure(network, fault, plan);
+            return new LinkTrial(cluster, system).measure(network, fault, plan);
         }
     }
 
     private Result measure(Network network, LinkFault fault, Plan plan) throws Exception {
         cluster.awaitLeader();
         for (int voter : LinkFault.VOTERS) {
+            if (takesLocks) {
+                cluster.jvm(voter).takeLock(voter);
+            }
             cluster.jvm(voter).startPacedWrites(voter);
         }
         long loadStart = Span.now();
@@ -77,7 +91,14 @@ final class LinkTrial {
             recordNewLeader(faultStart);
         }
         List<Integer> healthy = fault.healthyVoters(leader.voter());
-        return new Result(worstPercent(healthy, baseline), worstPercent(healthy, measured), leaderChanges);
+        int follower = Collections.max(fault.affectedFollowers(leader.voter()));
+        VoterJvm jvm = cluster.jvm(follower);
+        return new Result(
+                worstPercent(healthy, baseline),
+                worstPercent(healthy, measured),
+                leaderChanges,
+                jvm.longestOutage(follower, new Span(faultStart, measured.end())) / 1e6,
+                takesLocks && jvm.holdsLock(follower));
     }
 
     private void recordNewLeader(long faultStart) throws Exception {

@@ -1,22 +1,16 @@
 package io.zab.benchmarks.links;
 
-import io.zab.benchmarks.load.PacedWrites;
+import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.DataDirectory;
-import io.zab.benchmarks.support.Figures;
-import io.zab.benchmarks.support.MarkdownTable;
 import io.zab.benchmarks.support.ModelOptions;
 import io.zab.benchmarks.support.Options;
 import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.voter.Product;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.concurrent.Future;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,15 +42,16 @@ public final class LinksCommand extends Subcommand {
     private double grace = 20;
 
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
-    private double seconds = 20;
+    private double seconds = 10;
 
     @Option(names = "--repetitions", description = "Clusters per system and row.")
-    private int repetitions = 1;
+    private int repetitions = 3;
+
+    @Option(names = "--parallel", description = "Clusters that run at the same time.")
+    private int parallel = 4;
 
     @Mixin
     ModelOptions model = new ModelOptions();
-
-    private record Cell(LinkFault row, Product system) {}
 
     @Override
     protected int run(CommandLine commandLine) throws Exception {
@@ -64,6 +59,7 @@ public final class LinksCommand extends Subcommand {
             throw new ParameterException(commandLine, "--systems is " + systems + ". Choose from " + SYSTEMS);
         }
         Options.positive(commandLine, "--repetitions", repetitions);
+        Options.positive(commandLine, "--parallel", parallel);
         LinkTrial.Plan plan = new LinkTrial.Plan(
                 Options.duration(commandLine, "--warmup", warmup),
                 Options.duration(commandLine, "--grace", grace),
@@ -75,57 +71,47 @@ public final class LinksCommand extends Subcommand {
         }
         DataDirectory data = model.data(commandLine);
         Runner runner = new Runner(commandLine.getErr());
-        MarkdownTable table = model.programs(commandLine)
-                .inSubdirectory(build -> table(measure(plan, Network.compileSwitch(build), data, runner)));
+        LinksTable table = model.programs(commandLine)
+                .inSubdirectory(build -> measure(plan, Network.compileSwitch(build), data, runner));
         commandLine
                 .getOut()
                 .printf(
-                        "%s; %s; --warmup %s --grace %s --seconds %s --repetitions %d%n%s",
+                        "%s; %s; --warmup %s --grace %s --seconds %s --repetitions %d --parallel %d%n%s",
                         data.describeMachine(),
                         String.join(" ", plan.jvmOptions()),
                         warmup,
                         grace,
                         seconds,
                         repetitions,
-                        table);
+                        parallel,
+                        table.markdown());
         return runner.status();
     }
 
-    private Map<Cell, List<LinkTrial.Result>> measure(
-            LinkTrial.Plan plan, Path switchProgram, DataDirectory data, Runner runner) {
-        Map<Cell, List<LinkTrial.Result>> results = new LinkedHashMap<>();
-        for (var turn : Runner.turns(rows, row -> systems, repetitions)) {
-            String subject = turn.row() + ", " + turn.system().label();
-            runner.attempt(subject, () -> {
-                LinkTrial.Result result = data.inSubdirectory(
-                        directory -> LinkTrial.run(turn.system(), turn.row(), plan, switchProgram, directory));
-                results.computeIfAbsent(new Cell(turn.row(), turn.system()), cell -> new ArrayList<>())
-                        .add(result);
-                runner.log(subject, Figures.number(result.during()) + "% prompt; new leader: " + changes(result));
-            });
+    /** The clusters of a group start together, so that no JVM starts while another cluster is measured. */
+    private LinksTable measure(LinkTrial.Plan plan, Path switchProgram, DataDirectory data, Runner runner) {
+        LinksTable table = new LinksTable(plan.grace().plus(plan.measured()));
+        var turns = Runner.turns(rows, row -> systems, repetitions);
+        for (int first = 0; first < turns.size(); first += parallel) {
+            var group = turns.subList(first, Math.min(first + parallel, turns.size()));
+            runner.log("clusters " + (first + 1) + " to " + (first + group.size()) + " of " + turns.size(), "starting");
+            List<Future<LinkTrial.Result>> trials = group.stream()
+                    .map(turn -> Waits.inThread(
+                            "trial",
+                            () -> data.inSubdirectory(directory ->
+                                    LinkTrial.run(turn.system(), turn.row(), plan, switchProgram, directory))))
+                    .toList();
+            for (int i = 0; i < group.size(); i++) {
+                var turn = group.get(i);
+                Future<LinkTrial.Result> trial = trials.get(i);
+                String subject = turn.row() + ", " + turn.system().label();
+                runner.attempt(subject, () -> {
+                    LinkTrial.Result result = trial.get(); // Each wait within a trial has a deadline.
+                    table.add(turn.row(), turn.system(), result);
+                    runner.log(subject, LinksTable.summary(turn.row(), result));
+                });
+            }
         }
-        return results;
-    }
-
-    private static MarkdownTable table(Map<Cell, List<LinkTrial.Result>> results) {
-        MarkdownTable table = new MarkdownTable(
-                2,
-                "Fault | System | Writes within " + PacedWrites.PROMPT.toMillis()
-                        + " ms, % | The same before the fault | New leader after, s");
-        results.forEach((cell, trials) -> table.add(
-                cell.row().label(),
-                cell.system().label(),
-                Figures.spread(trials, LinkTrial.Result::during),
-                Figures.spread(trials, LinkTrial.Result::before),
-                trials.stream().map(LinksCommand::changes).collect(Collectors.joining("; "))));
         return table;
-    }
-
-    private static String changes(LinkTrial.Result result) {
-        return result.leaderChanges().isEmpty()
-                ? "never"
-                : result.leaderChanges().stream()
-                        .map(after -> String.format(Locale.ROOT, "%.1f", after))
-                        .collect(Collectors.joining(" and "));
     }
 }

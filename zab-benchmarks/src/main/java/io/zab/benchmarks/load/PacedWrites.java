@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * Makes 20 writes per second, whether or not the earlier ones were answered. One write of each second needs several
@@ -75,6 +76,22 @@ public final class PacedWrites {
 
     void record(int write, boolean succeeded, long now) {
         outcomes.set(write, succeeded ? now : FAILED);
+    }
+
+    /** Returns the longest part of a period in which no write succeeded, in microseconds. */
+    public long longestOutage(Span period) {
+        long[] successes = IntStream.iterate(0, write -> write < WRITES_MAX && due(write) < period.end(), i -> i + 1)
+                .mapToLong(outcomes::get)
+                .filter(outcome -> outcome > period.start() && outcome < period.end())
+                .sorted()
+                .toArray();
+        long longest = 0;
+        long previous = period.start();
+        for (long success : successes) {
+            longest = Math.max(longest, success - previous);
+            previous = success;
+        }
+        return Math.max(longest, period.end() - previous);
     }
 
     /** Counts the writes that were due in a period, which should have ended at least {@link #PROMPT} ago. */

@@ -2,6 +2,7 @@ package io.zab.benchmarks.voter;
 
 import io.zab.FailoverStep;
 import io.zab.benchmarks.load.Span;
+import io.zab.recipes.Hold;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -82,6 +83,11 @@ interface Voter {
     /** Starts a read of the same value for which a quorum confirms the leader, if the system has one. */
     default void readLinearizable(Reply reply) {
         throw new UnsupportedOperationException("This system has no read that a quorum confirms");
+    }
+
+    /** Acquires a free lock. */
+    default Hold takeLock(String name) throws Exception {
+        throw new UnsupportedOperationException("The locks of this system are not measured");
     }
 
     /** Makes the later snapshots of all voters this large. */

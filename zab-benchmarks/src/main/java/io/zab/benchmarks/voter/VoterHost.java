@@ -8,6 +8,7 @@ import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
+import io.zab.recipes.Hold;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class VoterHost {
     private final Map<Integer, Voter> voters = new HashMap<>();
     private final Map<Integer, Writing> writers = new HashMap<>();
     private final Map<Integer, PacedWrites> pacedWrites = new HashMap<>();
+    private final Map<Integer, Hold> holds = new HashMap<>();
     private final NodeCpu nodeCpu = new NodeCpu();
 
     private VoterHost() {}
@@ -72,6 +74,13 @@ public final class VoterHost {
                 yield true;
             }
             case TALLY -> Objects.requireNonNull(pacedWrites.get(index)).tally(JSON.fromJson(argument, Span.class));
+            case LONGEST_OUTAGE ->
+                Objects.requireNonNull(pacedWrites.get(index)).longestOutage(JSON.fromJson(argument, Span.class));
+            case TAKE_LOCK -> {
+                holds.put(index, voter(index).takeLock("voter-" + index));
+                yield true;
+            }
+            case HOLDS_LOCK -> !Objects.requireNonNull(holds.get(index)).lost().isDone();
             case RESIZE_STATE -> {
                 voter(index).resizeState(Integer.parseInt(argument));
                 yield true;

@@ -23,6 +23,9 @@ public final class VoterJvm implements AutoCloseable {
     /** The system property that makes zab's voters in a JVM pass the payload through a mount. */
     public static final String MOUNT_PROPERTY = "benchmark.mount";
 
+    /** The system property that mounts zab's recipes. */
+    public static final String RECIPES_PROPERTY = "benchmark.recipes";
+
     static final Gson JSON = new Gson();
 
     /** A request is one line: the command, the voter's index and an argument in JSON. The reply is JSON. */
@@ -36,6 +39,9 @@ public final class VoterJvm implements AutoCloseable {
         OBSERVER_MESSAGES,
         START_PACED_WRITES,
         TALLY,
+        LONGEST_OUTAGE,
+        TAKE_LOCK,
+        HOLDS_LOCK,
         RESIZE_STATE,
         SNAPSHOTS,
         KEEP_WRITING,
@@ -147,6 +153,21 @@ public final class VoterJvm implements AutoCloseable {
     /** Counts a voter's paced writes that were due in a period. */
     public PacedWrites.Tally tally(int voter, Span period) throws Exception {
         return call(Command.TALLY, voter, period, PacedWrites.Tally.class, Duration.ZERO);
+    }
+
+    /** Returns {@link PacedWrites#longestOutage} at a voter. */
+    public long longestOutage(int voter, Span period) throws Exception {
+        return call(Command.LONGEST_OUTAGE, voter, period, Long.class, Duration.ZERO);
+    }
+
+    /** Lets a zab voter take a lock of its own. It needs {@link #RECIPES_PROPERTY}. */
+    public void takeLock(int voter) throws Exception {
+        call(Command.TAKE_LOCK, voter, true, Boolean.class, Duration.ZERO);
+    }
+
+    /** Returns whether a voter has held the lock of {@link #takeLock} without interruption. */
+    public boolean holdsLock(int voter) throws Exception {
+        return call(Command.HOLDS_LOCK, voter, true, Boolean.class, Duration.ZERO);
     }
 
     /** Makes the later snapshots of a zab cluster with {@link #MOUNT_PROPERTY} this large. */

@@ -11,6 +11,8 @@ import io.zab.benchmarks.cluster.WriteCounter;
 import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.benchmarks.load.Span;
 import io.zab.benchmarks.load.Waits;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Hold;
 import io.zab.transport.Transport;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +31,8 @@ final class ZabVoter implements Voter {
             Boolean.getBoolean(VoterJvm.TYPED_PROPERTY) ? Orders.mount() : null;
     private final @Nullable Mount<byte[], Long, PayloadCounter> payloads =
             Boolean.getBoolean(VoterJvm.MOUNT_PROPERTY) ? PayloadCounter.mount() : null;
+    private final @Nullable Coordination recipes =
+            Boolean.getBoolean(VoterJvm.RECIPES_PROPERTY) ? Coordination.create() : null;
     private final MessageCounter messages = new MessageCounter();
     private final ZabNode node;
 
@@ -56,6 +60,9 @@ final class ZabVoter implements Voter {
             builder.mount(orders);
         } else if (payloads != null) {
             builder.mount(payloads);
+        }
+        if (recipes != null) {
+            builder.mount(recipes.mount());
         }
         node = builder.start();
     }
@@ -124,6 +131,11 @@ final class ZabVoter implements Voter {
     @Override
     public void readLinearizable(Reply reply) {
         reply.completeWith(payloads == null ? node.read(counter::writes) : payloads.read(PayloadCounter::count), 0);
+    }
+
+    @Override
+    public Hold takeLock(String name) throws Exception {
+        return Waits.get(Objects.requireNonNull(recipes).lock(name).acquire());
     }
 
     @Override

@@ -19,4 +19,25 @@ class PacedWritesTest {
         assertThat(tally).isEqualTo(new PacedWrites.Tally(4, 1, 1, 1));
         assertThat(tally.promptPercent()).isEqualTo(25);
     }
+
+    @Test
+    void outageRunsBetweenSuccessesInTheOrderOfTheirAnswers() {
+        PacedWrites writes = new PacedWrites(1_000_000);
+        writes.record(0, true, 1_010_000);
+        writes.record(1, true, 1_900_000);
+        writes.record(2, false, 1_400_000);
+        writes.record(3, true, 1_800_000);
+
+        assertThat(writes.longestOutage(new Span(1_000_000, 2_000_000))).isEqualTo(790_000);
+    }
+
+    @Test
+    void outageThatNeverEndsLastsUntilTheEndOfThePeriod() {
+        PacedWrites writes = new PacedWrites(1_000_000);
+        writes.record(0, true, 1_010_000);
+        writes.record(1, true, 9_000_000);
+
+        assertThat(writes.longestOutage(new Span(1_000_000, 2_000_000))).isEqualTo(990_000);
+        assertThat(writes.longestOutage(new Span(1_500_000, 2_000_000))).isEqualTo(500_000);
+    }
 }
