@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param database if present, the peer applies only records that are durable here, and keeps the log for voters that are behind
  * @param stopsIfOrphaned whether this is a stateless observer, which stops when its cluster has been replaced
  * @param links how leadership transfers take bad links into account
+ * @param sparesObserverTraffic whether this peer saves messages and work on its links to or from dial-only observers (rule O7).
+ *     Without it, the peer acts like one of release 0.13.0
  */
 public record DriverSettings(
         boolean groupsCommits,
@@ -21,7 +23,8 @@ public record DriverSettings(
         LongSupplier recordNanos,
         @Nullable Database database,
         boolean stopsIfOrphaned,
-        LinkPolicy links) {
+        LinkPolicy links,
+        boolean sparesObserverTraffic) {
     /** How long an empty peer waits for a new snapshot. One that takes longer has failed, or is too large to save much. */
     public static final long FRESH_SNAPSHOT_WAIT_NANOS = 5_000_000_000L;
 
@@ -35,6 +38,17 @@ public record DriverSettings(
             @Nullable Database database,
             boolean stopsIfOrphaned) {
         this(groupsCommits, snapshotForEmptyPeer, recordNanos, database, stopsIfOrphaned, LinkPolicy.IGNORE);
+    }
+
+    /** Creates settings under which a dial-only observer is treated like any follower. */
+    public DriverSettings(
+            boolean groupsCommits,
+            Supplier<Zxid> snapshotForEmptyPeer,
+            LongSupplier recordNanos,
+            @Nullable Database database,
+            boolean stopsIfOrphaned,
+            LinkPolicy links) {
+        this(groupsCommits, snapshotForEmptyPeer, recordNanos, database, stopsIfOrphaned, links, false);
     }
 
     /** What a leader does about lossy and slow links (rule L13). */

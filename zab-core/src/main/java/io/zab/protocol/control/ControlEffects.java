@@ -33,6 +33,11 @@ public interface ControlEffects {
         return false;
     }
 
+    /** See {@link Note.Abilities#COMMITTED_BATCHES}. */
+    default boolean wantsCommittedBatches() {
+        return false;
+    }
+
     /** Passes a voter change to this node's peer, which may answer at once. */
     void decideChange(VoterChange change, long deadlineNanos, Consumer<ChangeOutcome> answer);
 

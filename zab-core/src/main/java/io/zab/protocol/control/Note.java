@@ -54,6 +54,9 @@ public sealed interface Note {
 
         /** The sender's transport carries a {@code TimedPing}. */
         public static final int TIMED_PINGS = 2;
+
+        /** The sender is a dial-only observer that wants each batch only with its commit point (rule O7). */
+        public static final int COMMITTED_BATCHES = 4;
     }
 
     /** Asks a voter whether it has rejected these commands too, which have failed at the sender. The driver handles it. */

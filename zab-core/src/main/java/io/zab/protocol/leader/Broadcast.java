@@ -88,6 +88,7 @@ final class Broadcast {
             return Transition.STAY;
         }
         follower.queueForwarded(forward.requests(), context.settings.limits());
+        followers.setActive(follower, true);
         return Transition.STAY;
     }
 
@@ -140,6 +141,7 @@ final class Broadcast {
 
     Transition onReadIndex(FollowerProgress follower, Message.ReadIndex question) {
         reads.addRequest(follower, question.id());
+        followers.setActive(follower, true);
         return Transition.STAY;
     }
 
@@ -169,7 +171,7 @@ final class Broadcast {
         if (!followers.allVotersKeepUp()) {
             return;
         }
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (follower != followers.own()
                     && followers.isVoter(follower)
                     && context.membership().commitTogether(context.self, follower.peer)) {

@@ -41,6 +41,9 @@ final class FollowerProgress {
 
     boolean epochOffered;
 
+    /** Whether {@link Followers#active} includes this session. */
+    boolean active;
+
     /**
      * An observation that exceeds what the follower reported, or null if there is none (rule B9). If set, the
      * follower's epoch acceptance is ignored, even after the session ends.
@@ -154,6 +157,15 @@ final class FollowerProgress {
     /** Whether this follower waits for the leader's export. That is no stall, because a failed export ends the session. */
     boolean isAwaitingExport() {
         return sender != null && sender.isAwaitingExport();
+    }
+
+    /** Whether no request waits, and nothing is left to send until the log or the commit point grows. */
+    boolean isAtRest() {
+        return sender != null
+                && sender.hasSentAll()
+                && forwarded.isEmpty()
+                && readRequested <= readInRound
+                && readsInRounds.isEmpty();
     }
 
     void recordAck(Zxid zxid) {

@@ -19,10 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's sessions, at most one per peer including itself, and the quorum checks over them. A session ends when
  * its link goes down, its follower opens a new one, or the leader steps down.
+ *
+ * <p>Most rounds visit only the {@link #active} sessions, so that their cost does not grow with the observers (rule O7).
+ * Invariant: any other session is dial-only, has no request waiting, and has nothing to be sent until the log or the commit
+ * point grows.
  */
 final class Followers {
     private final PeerContext context;
     private final TreeMap<PeerId, FollowerProgress> byPeer = new TreeMap<>();
+    private final TreeMap<PeerId, FollowerProgress> active = new TreeMap<>();
     /** The leader's own session. The leader votes like any other member. */
     private final FollowerProgress own;
     /**
@@ -52,6 +57,7 @@ final class Followers {
                 context.protocolNanos(),
                 context.settings.limits().forwardCreditBytes());
         byPeer.put(context.self, own);
+        setActive(own, true);
     }
 
     FollowerProgress own() {
@@ -73,9 +79,26 @@ final class Followers {
         return byPeer.values();
     }
 
-    /** A live view of the sessions of the peers with higher ids, in id order. */
-    Collection<FollowerProgress> after(PeerId peer) {
-        return byPeer.tailMap(peer, false).values();
+    /** A live view of the sessions that may have work, in peer id order. It includes every peer that listens. */
+    Collection<FollowerProgress> active() {
+        return active.values();
+    }
+
+    /** A live view of the active sessions of the peers with higher ids, in id order. */
+    Collection<FollowerProgress> activeAfter(PeerId peer) {
+        return active.tailMap(peer, false).values();
+    }
+
+    /** Adds an open session to the active ones, or removes it. */
+    void setActive(FollowerProgress follower, boolean isActive) {
+        if (follower.active != isActive) {
+            follower.active = isActive;
+            if (isActive) {
+                active.put(follower.peer, follower);
+            } else {
+                active.remove(follower.peer);
+            }
+        }
     }
 
     List<FollowerProgress> copy() {
@@ -88,8 +111,8 @@ final class Followers {
 
     /** The most data that each voter may have in flight, given the voters and observers that exist. */
     long voterWindowBytes() {
-        int observers = 0;
-        for (FollowerProgress follower : byPeer.values()) {
+        int observers = byPeer.size() - active.size();
+        for (FollowerProgress follower : active.values()) {
             observers += follower != own && isObserver(follower) ? 1 : 0;
         }
         int voters = context.membership().ids().size() - (isObserver(own) ? 0 : 1);
@@ -114,6 +137,7 @@ final class Followers {
                         ? limits.forwardCreditBytes()
                         : limits.observerCreditBytes());
         byPeer.put(link.peer, follower);
+        setActive(follower, true);
         return follower;
     }
 
@@ -164,6 +188,7 @@ final class Followers {
         FollowerProgress follower = peer.equals(context.self) ? null : byPeer.remove(peer);
         if (follower != null) {
             follower.end();
+            setActive(follower, false);
             formerEarlyCommitMax = Zxid.max(formerEarlyCommitMax, follower.earlyCommitMax);
             if (!follower.dialOnly) {
                 former.put(peer, follower);
@@ -202,6 +227,7 @@ final class Followers {
     void endAll() {
         byPeer.values().forEach(FollowerProgress::end);
         byPeer.clear();
+        active.clear();
     }
 
     // ---- fitness
@@ -222,7 +248,7 @@ final class Followers {
     /** Updates {@link #quorumRoundTripNanos} from the replies to the last heartbeats. */
     void timeQuorum() {
         long least = Long.MAX_VALUE;
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             long nanos = follower.roundTrips.usualNanos();
             if (nanos < least && !isObserver(follower) && areQuorum(other -> other.roundTrips.usualNanos() <= nanos)) {
                 least = nanos;
@@ -253,7 +279,7 @@ final class Followers {
 
     /** Whether every voting member with a session is fit and has no backlog of records. */
     boolean allVotersKeepUp() {
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             if (follower != own
                     && isVoter(follower)
                     && (unfitReason(follower) != null || follower.sender == null || follower.sender.isBehind())) {
@@ -301,7 +327,7 @@ final class Followers {
 
     private boolean areQuorum(Predicate<FollowerProgress> which) {
         TreeSet<PeerId> here = new TreeSet<>();
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             if (countsInDiscovery(follower) && which.test(follower)) {
                 here.add(follower.peer);
             }
@@ -315,7 +341,7 @@ final class Followers {
      */
     Zxid heldByQuorum() {
         TreeMap<PeerId, Zxid> held = new TreeMap<>();
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             if (isVoter(follower)) {
                 held.put(follower.peer, follower.match);
             }
@@ -329,7 +355,7 @@ final class Followers {
      */
     Zxid earlyCommitBound(long heartbeat) {
         Zxid bound = formerEarlyCommitMax;
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             bound = Zxid.max(
                     bound, follower.heartbeatAnswered >= heartbeat ? follower.earlyCommit : follower.earlyCommitMax);
         }
@@ -342,7 +368,7 @@ final class Followers {
         if (isVoter(own)) {
             heard.add(own.peer);
         }
-        for (FollowerProgress follower : byPeer.values()) {
+        for (FollowerProgress follower : active.values()) {
             addIfHeard(follower, nanos, heard);
         }
         for (FollowerProgress follower : former.values()) {

@@ -69,7 +69,7 @@ final class LeaderBatcher {
     /** Counts the queued forwarded requests, but stops once they are too many for a group. */
     private int countForwarded() {
         int count = 0;
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             for (RequestBlock block : follower.forwarded) {
                 count += block.count();
                 if (count > GroupCommit.REQUESTS_MAX) {
@@ -118,7 +118,7 @@ final class LeaderBatcher {
      */
     private boolean hasLaggingVoter() {
         long stall = context.settings.timings().leaderTimeout().toNanos();
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (follower.upToDate
                     && follower.sender != null
                     && follower.sender.cursor().isBefore(context.history.committed())
@@ -154,8 +154,8 @@ final class LeaderBatcher {
     /** The next session with waiting requests, in round-robin order. */
     private @Nullable FollowerProgress nextInRing() {
         // Resume after the last session served, so that one turn of the ring visits each session once.
-        FollowerProgress next = lastServed == null ? null : firstWaiting(followers.after(lastServed));
-        return next == null ? firstWaiting(followers.all()) : next;
+        FollowerProgress next = lastServed == null ? null : firstWaiting(followers.activeAfter(lastServed));
+        return next == null ? firstWaiting(followers.active()) : next;
     }
 
     private @Nullable FollowerProgress firstWaiting(Collection<FollowerProgress> candidates) {

@@ -79,7 +79,7 @@ final class LearnerPromotion {
      */
     private boolean isQuorumHere() {
         TreeSet<PeerId> here = new TreeSet<>();
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (followers.isVoter(follower)) {
                 here.add(follower.peer);
             }
@@ -92,7 +92,7 @@ final class LearnerPromotion {
      * An observer becomes a voter only on request (rule M3).
      */
     private @Nullable FollowerProgress nextLearner() {
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (!followers.isObserver(follower)
                     && !followers.isVoter(follower)
                     && !follower.match.isBefore(epochRecord)) {

@@ -76,7 +76,7 @@ final class ReadRounds {
 
     /** A request whose point is not committed yet also joins a round, so slow disks still delay no read. */
     private void answerConfirmed() {
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             long id = follower.readConfirmed;
             if (id != 0 && !isQuorumWithLeader(follower)) {
                 follower.readConfirmed = 0; // The voters have begun to change, so the round decides.
@@ -99,7 +99,7 @@ final class ReadRounds {
         }
         int askers = 0;
         long heartbeat = 0;
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (follower.readRequested > follower.readInRound) {
                 heartbeat = replication.requestHeartbeat();
                 follower.readInRound = follower.readRequested;
@@ -143,7 +143,7 @@ final class ReadRounds {
         if (point.isBefore(round.point) && point.isBefore(followers.earlyCommitBound(round.heartbeat))) {
             return false;
         }
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             Request request = follower.readsInRounds.peekFirst();
             if (request != null && request.heartbeat <= round.heartbeat) {
                 follower.readsInRounds.removeFirst();
@@ -159,7 +159,7 @@ final class ReadRounds {
     /** The voting members that confirmed, after the heartbeat was sent, that they have accepted no later epoch. */
     private TreeSet<PeerId> confirmingVoters(long heartbeat) {
         TreeSet<PeerId> answered = new TreeSet<>();
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             boolean confirmed = follower == followers.own()
                     ? context.promise().equals(mine)
                     : follower.heartbeatAnswered >= heartbeat;

@@ -60,13 +60,13 @@ final class VoterWindows {
         // link.
         overdue.forEach(link -> link.setCloseReason(null));
         overdue.clear();
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (follower.sender != null && follower.sender.exceeds(windowOf(follower, lent))) {
                 exceeded = true;
                 disconnectIfOverdue(follower);
             }
         }
-        for (FollowerProgress follower : followers.all()) {
+        for (FollowerProgress follower : followers.active()) {
             if (follower.sender != null) {
                 follower.sender.setVoterWindow(windowOf(follower, lent), !exceeded);
             }

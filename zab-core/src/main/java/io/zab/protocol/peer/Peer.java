@@ -34,7 +34,6 @@ import io.zab.protocol.follower.Following;
 import io.zab.protocol.leader.LeaderChanges;
 import io.zab.protocol.leader.LeaderRollbackCheck;
 import io.zab.protocol.leader.Leading;
-import io.zab.protocol.state.LinkMonitor;
 import io.zab.protocol.state.Links;
 import io.zab.protocol.state.MembersView;
 import io.zab.protocol.state.PeerContext;
@@ -64,7 +63,6 @@ public final class Peer {
     private final PeerContext context;
     private final GracefulShutdown shutdown;
     private final SnapshotPublisher snapshots;
-    private final LinkMonitor linkMonitor;
     private final IdleDetector idleDetector;
     /** The state of the data directory when this process started. */
     private final Opening stateAtStart;
@@ -95,7 +93,6 @@ public final class Peer {
         orphanCheck = driver.stopsIfOrphaned() ? new OrphanCheck(context) : null;
         retention = driver.database() == null ? null : new LogRetention(context, driver.database());
         this.shutdown = new GracefulShutdown(context);
-        linkMonitor = new LinkMonitor(context);
         idleDetector = new IdleDetector(context);
         role = new Stopped(context);
         stateAtStart = Opening.of(recovered, settings.boot());
@@ -147,8 +144,8 @@ public final class Peer {
         }
         context.feed.pump();
         context.history.trimCache(Zxid.min(context.feed.cursor(), role.cacheAfter()));
-        for (Links.Link link : linkMonitor.ping(role)) {
-            linkDown(link.peer, link.number, linkMonitor.disconnect(link));
+        for (Links.Link link : context.linkMonitor.ping(role)) {
+            linkDown(link.peer, link.number, context.linkMonitor.disconnect(link));
         }
         reportReady();
         if (context.submissions.superseded() && role.role() != Role.STOPPED) {
@@ -162,8 +159,8 @@ public final class Peer {
         if (orphaned != null) {
             close(Reason.CLUSTER_REPLACED, orphaned);
         }
-        idleNanos =
-                Math.min(idleDetector.afterRound(role, ready && !shutdown.hasBegun()), linkMonitor.nanosUntilPing());
+        idleNanos = Math.min(
+                idleDetector.afterRound(role, ready && !shutdown.hasBegun()), context.linkMonitor.nanosUntilPing());
     }
 
     /**
@@ -220,6 +217,21 @@ public final class Peer {
         if (current != null && current.number == link) {
             current.allowTimedPings();
         }
+    }
+
+    /** Reports that a dial-only observer asks to be sent each batch only with its commit point (rule O7). */
+    public void allowCommittedBatches(PeerId peer, long link) {
+        Links.Link current = context.links.to(peer);
+        if (current != null && current.number == link) {
+            current.allowCommittedBatches();
+        }
+    }
+
+    /** Returns whether this peer asks for that. One with a database stores a batch first, which should overlap the commit. */
+    public boolean wantsCommittedBatches() {
+        return context.driver.sparesObserverTraffic()
+                && !context.settings.listens()
+                && (context.driver.database() == null || context.driver.stopsIfOrphaned());
     }
 
     private void checkForRollback(PeerId peer, Opening theirs) {

@@ -1,5 +1,6 @@
 package io.zab.protocol.state;
 
+import io.zab.PeerId;
 import io.zab.protocol.Mark;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ public final class LinkMonitor {
     private final PeerContext context;
     private long pingAt;
 
-    public LinkMonitor(PeerContext context) {
+    LinkMonitor(PeerContext context) {
         this.context = context;
     }
 
@@ -28,7 +29,9 @@ public final class LinkMonitor {
         context.linkQuality.advance(role.leader());
         List<Links.Link> silent = new ArrayList<>();
         for (Links.Link link : context.links.all()) {
-            context.send(link.peer, context.linkQuality.takePing(link));
+            if (context.protocolNanos() >= link.pingedUntil) {
+                context.send(link.peer, context.linkQuality.takePing(link));
+            }
             if (link.notificationDeferred) {
                 context.notifier.sendNow(link, role);
             }
@@ -37,6 +40,19 @@ public final class LinkMonitor {
             }
         }
         return silent;
+    }
+
+    /**
+     * Sends a link's ping now, so that it shares a packet with a heartbeat or its reply (rule O7). The timer takes over
+     * again if the next heartbeat is a quarter of an interval late.
+     */
+    public void pingNow(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        if (link != null) {
+            long interval = context.settings.timings().heartbeat().toNanos();
+            link.pingedUntil = context.protocolNanos() + interval + interval / 4;
+            context.send(peer, context.linkQuality.takePing(link));
+        }
     }
 
     public long nanosUntilPing() {

@@ -54,6 +54,11 @@ public final class Links {
         /** Whether a notification waits for the next ping (rule O4). */
         boolean notificationDeferred;
 
+        /** The timer sends no ping before this time, because one has just travelled with a heartbeat or its reply. */
+        long pingedUntil;
+
+        private boolean wantsCommittedBatches;
+
         /** Whether both ends can handle a {@code TimedPing}. */
         boolean carriesTimedPings;
 
@@ -85,6 +90,15 @@ public final class Links {
 
         public void allowTimedPings() {
             carriesTimedPings = true;
+        }
+
+        public void allowCommittedBatches() {
+            wantsCommittedBatches = true;
+        }
+
+        /** Whether the other side has asked to be sent each batch only with its commit point. */
+        public boolean wantsCommittedBatches() {
+            return wantsCommittedBatches;
         }
 
         public void onNotify(Message.Notify notify) {

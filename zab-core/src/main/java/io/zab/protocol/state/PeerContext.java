@@ -52,6 +52,7 @@ public final class PeerContext {
     public final History history;
     public final Links links;
     public final LinkQuality linkQuality;
+    public final LinkMonitor linkMonitor = new LinkMonitor(this);
     public final Notifier notifier = new Notifier(this);
     public final PendingLogReads logReads;
     public final DurableGate gate;
