@@ -76,6 +76,7 @@ public final class OnePeer implements Effects {
     public final List<SnapshotHeader> restores = new ArrayList<>();
     public final TreeMap<Long, ReadOp> reads = new TreeMap<>();
     private boolean emptyReads;
+    private boolean recordsPings;
     public final List<String> settled = new ArrayList<>();
     public final List<String> transferred = new ArrayList<>();
     public final List<String> numbered = new ArrayList<>();
@@ -242,6 +243,11 @@ public final class OnePeer implements Effects {
         return this;
     }
 
+    public OnePeer wantsCommittedBatches(int id) {
+        peer.allowCommittedBatches(PeerId.of(id), links.get(id));
+        return this;
+    }
+
     public OnePeer linkDown(int id) {
         peer.linkDown(PeerId.of(id), links.remove(id), "cut");
         return this;
@@ -304,6 +310,12 @@ public final class OnePeer implements Effects {
     /** Makes the disk answer every read at once with no batches. An unanswered read would count as a disk stall. */
     public OnePeer withEmptyReads() {
         emptyReads = true;
+        return this;
+    }
+
+    /** Adds the pings to {@link #sent} from now on. */
+    public OnePeer withPings() {
+        recordsPings = true;
         return this;
     }
 
@@ -413,7 +425,7 @@ public final class OnePeer implements Effects {
 
     @Override
     public void send(PeerId to, long link, Message message) {
-        if (!(message instanceof Message.LinkPing)) {
+        if (recordsPings || !(message instanceof Message.LinkPing)) {
             sent.add(new Sent(to.value(), message));
         }
     }

@@ -35,6 +35,10 @@ final class ProcessState {
     boolean isExportBlocked;
     /** Whether the driver reports that its rows differ from those of a majority. */
     boolean rowsDiffer;
+    /** The numbers of the last log operation that was submitted, and of the last that is durable. */
+    long submittedOperation;
+
+    long storedOperation;
     /** The number of pending disk reads. */
     int reads;
     /** The time since which reads have been pending without any disk operation completing. */
@@ -65,6 +69,10 @@ final class ProcessState {
     void tick(long clockNanos) {
         now += Math.max(0, Math.min(clockNanos - clock, timings.heartbeat().toNanos()));
         clock = clockNanos;
+    }
+
+    boolean isDiskIdle() {
+        return storedOperation == submittedOperation;
     }
 
     /** Whether more than {@code limit} has passed since {@code then}. */

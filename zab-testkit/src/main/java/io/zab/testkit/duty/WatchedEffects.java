@@ -50,6 +50,7 @@ record WatchedEffects(Effects outside, ProcessState state, PeerInvariants invari
             invariant.onStore(op);
         }
         state.log.perform(op);
+        state.submittedOperation = number;
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class WatchedPeer {
                 new ExtendsTimeouts(state),
                 new ClosesAfterTransfer(state),
                 new SupportsLaggingFollowers(state),
+                new AcknowledgesInTime(state),
                 new PromotesCaughtUpLearners(state),
                 new UsesNewestConfiguration(state, () -> peer().configurations()),
                 new KeepsClusterIdentity(state),
@@ -70,7 +71,8 @@ public final class WatchedPeer {
                 estimate,
                 driver.database(),
                 driver.stopsIfOrphaned(),
-                driver.links());
+                driver.links(),
+                driver.sparesObserverTraffic());
         peer = new Peer(settings, watched, found, new WatchedEffects(effects, state, invariants), random);
     }
 
@@ -191,6 +193,7 @@ public final class WatchedPeer {
     /** Calls {@link Peer#stored}. */
     public void stored(long number) {
         state.readsWaitSince = state.now;
+        state.storedOperation = number;
         peer.stored(number);
     }
 

@@ -21,6 +21,9 @@ public final class Handshake {
         PeerSettings settings = theirs.settings();
         quorumPeers.linkUp(settings.self(), link, theirs.opening(), level(mine, theirs), settings.voters());
         quorumPeers.peer().payloadLimit().onRequest(settings.self(), link, settings.payloadBytesMax());
+        if (theirs.wantsCommittedBatches()) {
+            quorumPeers.peer().allowCommittedBatches(settings.self(), link);
+        }
     }
 
     private static int level(SimProcess one, SimProcess other) {

@@ -179,6 +179,7 @@ final class Machines {
                     mounts,
                     health,
                     options.gradesLinks ? DriverSettings.LinkPolicy.GIVE_WAY : DriverSettings.LinkPolicy.IGNORE,
+                    sparesObserverTraffic(machine),
                     () -> choices.nextInt(4) > 0);
             if (choices.nextInt(4) == 0 && !options.loaded) {
                 long nanos =
@@ -221,6 +222,13 @@ final class Machines {
             violation.initCause(e);
             throw violation;
         }
+    }
+
+    /** Mixes processes that follow rule O7 with those of earlier releases. A run without dial-only observers is the same either way. */
+    private boolean sparesObserverTraffic(Machine machine) {
+        return Randoms.of(options.seed, "release" + machine.id + "life" + machine.incarnations)
+                        .nextInt(4)
+                > 0;
     }
 
     /** Handles a process that failed during startup, and schedules another attempt. */
