@@ -16,6 +16,9 @@ enum HarmlessCase {
     STARVED_LEADER,
     RESTARTING_FOLLOWER,
     STARVED_MACHINE,
+    PAUSING_FOLLOWER,
+    ISOLATED_FOLLOWER,
+    CUT_BETWEEN_FOLLOWERS,
     EQUAL_DELAY;
 
     /** The voter that is a round trip of 220 ms from the others, which are 20 ms apart. */
@@ -24,6 +27,11 @@ enum HarmlessCase {
     private static final int BULK_LINK_BYTES_PER_SECOND = 2_500_000;
     private static final Duration QUOTA = Duration.ofMillis(100);
     private static final Duration THROTTLED = Duration.ofMillis(300);
+
+    /** They lie around the time after which a silent link counts as cut. */
+    private static final List<Integer> OUTAGE_MILLIS = List.of(400, 700, 1_000, 1_300, 1_600, 2_500);
+
+    private static final Duration BETWEEN_OUTAGES = Duration.ofSeconds(3);
 
     static void separateRegions(Network network) throws Exception {
         network.impair(0, 1, Impairment.delay(10));
@@ -66,6 +74,18 @@ enum HarmlessCase {
             case CHANGE_OF_VOTERS -> repeat(length, cluster::addAndRemoveVoter);
             case STARVED_LEADER -> repeat(length, () -> throttle(cluster, List.of(leader)));
             case STARVED_MACHINE -> repeat(length, () -> throttle(cluster, LinkFault.VOTERS));
+            case PAUSING_FOLLOWER ->
+                repeatOutages(length, cluster.process(follower)::pause, cluster.process(follower)::resume);
+            case ISOLATED_FOLLOWER ->
+                repeatOutages(
+                        length,
+                        () -> impairLinksOf(cluster.network, follower, Impairment.loss(100)),
+                        () -> impairLinksOf(cluster.network, follower, Impairment.NONE));
+            case CUT_BETWEEN_FOLLOWERS -> {
+                List<Integer> followers = LinkFault.followers(leader);
+                cluster.network.impair(followers.get(0), followers.get(1), Impairment.loss(100));
+                letPass(length);
+            }
         }
         cluster.network.impairAll(Impairment.NONE);
     }
@@ -86,6 +106,17 @@ enum HarmlessCase {
         for (int voter : voters) {
             cluster.process(voter).resume();
         }
+    }
+
+    private static void repeatOutages(Duration length, Runner.Step begin, Runner.Step end) throws Exception {
+        repeat(length, () -> {
+            for (int millis : OUTAGE_MILLIS) {
+                begin.run();
+                letPass(Duration.ofMillis(millis));
+                end.run();
+                letPass(BETWEEN_OUTAGES);
+            }
+        });
     }
 
     private static void repeat(Duration length, Runner.Step step) throws Exception {

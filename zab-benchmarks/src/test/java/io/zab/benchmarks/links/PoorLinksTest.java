@@ -31,7 +31,7 @@ class PoorLinksTest {
     private static final boolean CI_SIZE =
             System.getProperty("zab.long.size", "full").equals("ci");
 
-    /** Ten cases with their rests take 4 or 20 minutes. */
+    /** Thirteen cases with their rests take 6 or 26 minutes. */
     private static final Duration CASE = Duration.ofSeconds(CI_SIZE ? 20 : 98);
 
     private static final Duration REST = Duration.ofSeconds(CI_SIZE ? 4 : 22);
@@ -75,7 +75,6 @@ class PoorLinksTest {
             System.out.printf("%s: a transfer began after %.1f s%n", fault, (Span.now() - faultStart) / 1e6);
             Waits.until("another voter leads", () -> cluster.awaitLeader() != first);
             int second = cluster.awaitLeader();
-            long recovery = Span.now();
             letPass(OBSERVED);
             long end = Span.now();
 
@@ -93,17 +92,13 @@ class PoorLinksTest {
             List<Integer> hosts = new ArrayList<>(fault.healthyVoters(first));
             hosts.add(LockHolders.CLIENT);
             for (int host : hosts) {
-                // A follower has no leader while it is cut off, which lasts longer than its lease and its writes'
-                // deadline.
-                boolean wasCutOff = fault != LinkFault.LOSS
-                        && fault.affectedFollowers(first).contains(host);
-                Service service = cluster.awaitService(host, new Span(wasCutOff ? recovery : faultStart, end));
+                Service service = cluster.awaitService(host, new Span(faultStart, end));
                 System.out.printf("%s: host %d: %s%n", fault, host, service);
                 assertThat(service.writes().due()).isPositive();
                 assertThat(service.writes().failed())
                         .as("failed writes of host %d", host)
                         .isZero();
-                assertThat(service.holdsLock() || wasCutOff)
+                assertThat(service.holdsLock())
                         .as("host %d keeps its lock", host)
                         .isTrue();
             }

@@ -82,6 +82,24 @@ enum LoadKind {
         }
     },
 
+    /** The leader is cut from a follower, in one or both directions, and the bystander is on either. The leader must hand over once. */
+    CUT_FOLLOWER(14) {
+        @Override
+        void start(LoadRun run) {
+            new Bystander(run, (run.random.nextInt(4) > 0 ? run.second : run.leader).recipes.engine());
+            int directions = run.random.nextInt(1, 4);
+            run.after(run.random.nextLong(SECOND, 4 * SECOND), () -> {
+                if (directions != 1) {
+                    run.control.blockLink(run.leader.id(), run.second.id());
+                }
+                if (directions != 2) {
+                    run.control.blockLink(run.second.id(), run.leader.id());
+                }
+            });
+            run.expectTransfers(13 * SECOND, 1);
+        }
+    },
+
     /** Each node is slow while it leads. The leadership must not return to the first. */
     LAG_FOLLOWS_LEADER(70) {
         @Override

@@ -137,7 +137,9 @@ public final class RecipeCampaign {
     Simulation simulation(Plan plan, PrintStream trace, int kept) {
         if (!loads.isEmpty()) {
             LoadRun run = new LoadRun(plan.seed(), loadOf(plan));
-            return new Simulation(run.options(), run, trace, kept);
+            Options options =
+                    loadOf(plan) == LoadKind.CUT_FOLLOWER ? run.options().withGradedLinks() : run.options();
+            return new Simulation(options, run, trace, kept);
         }
         Set<Fault> faults = plan.seed() % 2 == 0 ? null : SURVIVABLE;
         Setup setup = new Setup(RecipeRun.PAYLOAD_BYTES, 0, faults, true, plan.seed() % 7 == 0);
