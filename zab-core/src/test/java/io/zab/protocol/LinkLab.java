@@ -122,6 +122,13 @@ public final class LinkLab {
         add((from, to) -> links.has(from, to) && random.nextInt(100) < percent ? RETRANSMISSION_MILLIS : 0);
     }
 
+    /** Like {@link #lose}, but the first retransmission may be lost too, which makes the silence last beyond a link timeout. */
+    public void loseRepeatedly(Links links, int percent) {
+        add((from, to) -> links.has(from, to) && random.nextInt(100) < percent
+                ? RETRANSMISSION_MILLIS * (random.nextInt(100) < percent ? 3 : 1)
+                : 0);
+    }
+
     /** Drops all packets silently. A node closes the connection after a while, and nothing opens a new one. */
     public void drop(Links links) {
         delay(links, FOR_EVER_MILLIS);

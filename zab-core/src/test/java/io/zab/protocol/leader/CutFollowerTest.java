@@ -231,6 +231,17 @@ class CutFollowerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void briefSilenceUnderSteadyLossMakesNoLinkClean(boolean everywhere) {
+        LinkLab lab = lab(3);
+
+        lab.loseRepeatedly(everywhere ? all() : around(lab.others().get(0)), 10);
+        lab.run(600);
+
+        assertThat(lab.transfers()).isZero();
+    }
+
     @Test
     void leaderDoesNotCountItsOwnPauseTowardsACut() {
         LinkLab lab = lab(3);
@@ -249,17 +260,16 @@ class CutFollowerTest {
     }
 
     @Test
-    void timeInWhichAFollowerWasDownDoesNotCountTowardsACut() {
-        LinkLab lab = lab(3);
-        int follower = lab.others().get(0);
-        int other = lab.others().get(1);
-        lab.cut(lab.first, follower);
-        lab.cut(other, follower);
+    void voterThatIsDownDoesNotDelayTheTransfer() {
+        LinkLab lab = lab(5);
+        List<Integer> others = lab.others();
+        lab.cluster.stop(others.get(0));
         lab.run(3);
-        lab.cluster.connect(PeerId.of(other), PeerId.of(follower));
-        lab.run(0.5);
 
-        assertThat(lab.cluster.node(lab.first).peer.poorLinks()).isEmpty();
+        lab.cut(lab.first, others.get(1));
+        lab.run(1.5);
+
+        assertThat(lab.leader()).isIn(others.get(2), others.get(3));
     }
 
     @ParameterizedTest
