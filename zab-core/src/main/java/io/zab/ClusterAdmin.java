@@ -50,7 +50,7 @@ public interface ClusterAdmin {
 
     /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
-     * heartbeat intervals, or has been cut while other nodes heard its other end. A voter that is down has no poor link, and
+     * heartbeat intervals, or is cut although other nodes hear its other end. A voter that is down has no poor link, and
      * the links of observers are not measured.
      *
      * @see NodeStatus.Peer#error()
