@@ -111,9 +111,14 @@ final class NodeEffects implements Effects {
 
     /** Queues the work collected in this round. */
     void flush() {
+        flush(0, 0);
+    }
+
+    /** Like {@link #flush()}, but appends may wait this long for further ones. */
+    void flush(long appendDelayNanos, long now) {
         commitDelay.endRound();
+        logThread.enqueue(forLog, appendDelayNanos, now);
         if (!forLog.isEmpty()) {
-            logThread.enqueue(forLog);
             forLog = new ArrayList<>();
         }
         if (readsNeedReview) {

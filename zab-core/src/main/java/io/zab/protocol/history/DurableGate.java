@@ -34,6 +34,10 @@ public final class DurableGate {
         }
     }
 
+    public boolean isEmpty() {
+        return held.isEmpty();
+    }
+
     public void releaseThrough(long operation) {
         durableThrough = operation;
         while (!held.isEmpty() && held.getFirst().operation <= operation) {

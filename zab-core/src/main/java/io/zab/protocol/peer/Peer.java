@@ -275,6 +275,11 @@ public final class Peer {
         return context.groupDelayNanos();
     }
 
+    /** Returns whether neither a message nor the application waits for the log, as on most dial-only observers (rule O7). */
+    public boolean mayDelayAppends() {
+        return !context.settings.listens() && ready && context.driver.database() == null && context.gate.isEmpty();
+    }
+
     /** Returns how many more proposals would wait too, while {@link #groupDelayNanos} is positive. */
     public int groupVacancies() {
         return context.groupVacancies();

@@ -37,6 +37,7 @@ public final class LogThread implements Runnable {
     private final Runnable afterStoreClosed;
     private final Executor closer;
     private final Mailbox<List<LogWork>> work = new Mailbox<>();
+    private final AppendDelay appendDelay = new AppendDelay();
     private final RoundRunner protocol;
     private final FatalErrorHandler fatalErrors;
     private final NodeLog log;
@@ -72,6 +73,19 @@ public final class LogThread implements Runnable {
     public void enqueue(List<LogWork> round) {
         if (!work.put(round)) {
             logIfMarkerUnwritten(List.of(round));
+        }
+    }
+
+    /**
+     * Like {@link #enqueue}, but appends may wait this long for further ones. Every round must call it, with or without work.
+     * Protocol thread.
+     */
+    public void enqueue(List<LogWork> round, long appendDelayNanos, long now) {
+        if (!round.isEmpty() && !work.putWithoutWaking(round)) {
+            logIfMarkerUnwritten(List.of(round));
+        }
+        if (appendDelay.isDue(round, appendDelayNanos, now)) {
+            work.wake();
         }
     }
 
