@@ -11,6 +11,7 @@ import io.zab.Storage;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.message.Message;
 import io.zab.storage.DiskFile;
 import io.zab.storage.disk.ScratchDisk;
 import io.zab.transport.Endpoint;
@@ -102,6 +103,27 @@ class StatelessObserverTest {
                 node.propose(bytes("start another snapshot"), WAIT).join();
                 return openScratchFiles() <= 8;
             });
+        }
+    }
+
+    /** Rule O7. A separate commit would double the count. */
+    @Test
+    void leaderSendsOneMessagePerWriteAndTheObserverStoresAll() {
+        CountingTransport counted = new CountingTransport(cluster.network.transport());
+        ZabNode voter = cluster.start(1, builder -> builder.dynamicMembership().transport(counted));
+        Journal journal = new Journal();
+        try (ZabNode node = observer(journal).start()) {
+            node.awaitReady(WAIT);
+            long before = counted.sent(Message.Records.class);
+            for (int i = 1; i <= 20; i++) {
+                int written = i;
+                voter.propose(bytes("x"), WAIT).join();
+                cluster.await("the write", () -> journal.texts().size() == written);
+            }
+            assertThat(counted.sent(Message.Records.class) - before).isBetween(20L, 30L);
+            cluster.await(
+                    "the log",
+                    () -> node.status().durableZxid().equals(voter.status().committedZxid()));
         }
     }
 
