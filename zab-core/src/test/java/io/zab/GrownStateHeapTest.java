@@ -7,6 +7,7 @@ import io.zab.transport.InMemoryNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -25,16 +26,8 @@ class GrownStateHeapTest {
     @EnumSource
     void stateWithAddedComponentsIsSavedComparedAndRestored(Shape shape, @TempDir Path folder) throws Exception {
         Path log = folder.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + 3 * STATE_MIB + "m",
-                        "-XX:+UseG1GC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        GrownStateHeapTest.class.getName(),
-                        shape.name(),
-                        folder.toString())
+        List<String> flags = List.of("-Xmx" + 3 * STATE_MIB + "m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError");
+        Process process = Jvms.builder(flags, GrownStateHeapTest.class, shape.name(), folder.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -10,6 +10,7 @@ import io.zab.Snapshot;
 import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.Waits;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
@@ -26,8 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -104,13 +103,7 @@ final class BackupNodes implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long until = System.nanoTime() + LONG.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until > 0) {
-                throw new AssertionError("Timed out waiting for " + what);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        Waits.until(LONG, () -> what, condition::getAsBoolean);
     }
 
     Running start(String directory, int id, String peers) {

@@ -78,7 +78,7 @@ class InterruptedVoterChangeTest {
         public Endpoint open(
                 Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> peers, LinkListener listener, int level) {
             Endpoint real = cluster.network.transport().open(hello, peers, listener, level);
-            return new Endpoint() {
+            return new ForwardingEndpoint(() -> real) {
                 @Override
                 public void send(PeerId to, long link, Message message) {
                     if (message instanceof Message.Records records
@@ -89,16 +89,6 @@ class InterruptedVoterChangeTest {
                     if (!(losingAcks && message instanceof Message.Ack)) {
                         real.send(to, link, message);
                     }
-                }
-
-                @Override
-                public void disconnect(PeerId peer, long link, String reason) {
-                    real.disconnect(peer, link, reason);
-                }
-
-                @Override
-                public void close() {
-                    real.close();
                 }
             };
         }

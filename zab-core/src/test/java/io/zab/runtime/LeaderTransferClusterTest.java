@@ -301,23 +301,13 @@ class LeaderTransferClusterTest {
         @Override
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
             Endpoint endpoint = delegate.open(hello, addresses, listener);
-            return new Endpoint() {
+            return new ForwardingEndpoint(() -> endpoint) {
                 @Override
                 public void send(PeerId to, long link, Message message) {
                     if (message instanceof Message.HandOver) {
                         throw new IllegalStateException("thrown by a test");
                     }
                     endpoint.send(to, link, message);
-                }
-
-                @Override
-                public void disconnect(PeerId peer, long link, String reason) {
-                    endpoint.disconnect(peer, link, reason);
-                }
-
-                @Override
-                public void close() {
-                    endpoint.close();
                 }
             };
         }

@@ -149,7 +149,7 @@ class PoorLinkTest {
         @Override
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
             Endpoint endpoint = inner.open(hello, addresses, new TappedListener(listener, true, tap));
-            return new Endpoint() {
+            return new ForwardingEndpoint(() -> endpoint) {
                 @Override
                 public void send(PeerId to, long link, Message message) {
                     tap.accept(message);
@@ -163,17 +163,7 @@ class PoorLinkTest {
 
                 @Override
                 public boolean carriesTimedPings() {
-                    return timed || Endpoint.super.carriesTimedPings();
-                }
-
-                @Override
-                public void disconnect(PeerId peer, long link, String reason) {
-                    endpoint.disconnect(peer, link, reason);
-                }
-
-                @Override
-                public void close() {
-                    endpoint.close();
+                    return timed || super.carriesTimedPings();
                 }
             };
         }

@@ -8,6 +8,7 @@ import io.zab.MetricsListener;
 import io.zab.NodeHealth;
 import io.zab.Reason;
 import io.zab.Role;
+import io.zab.Waits;
 import io.zab.ZabNode;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
@@ -124,14 +125,12 @@ class StalledDiskTest {
         disks.get(stalled).hold();
         CompletableFuture<Applied> applied = nodes.get(leader()).propose(bytes("x"));
         applied.get(20, TimeUnit.SECONDS);
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        while (!String.valueOf(nodes.get(stalled).status().notReadyReason())
-                .contains("disk stalled: no pending write completed in")) {
-            assertThat(System.nanoTime())
-                    .as("timed out: %s", nodes.get(stalled).status())
-                    .isLessThan(until);
-            Thread.onSpinWait();
-        }
+        ZabNode node = nodes.get(stalled);
+        Waits.until(
+                Duration.ofSeconds(40),
+                () -> "a stalled disk in " + node.status(),
+                () -> String.valueOf(node.status().notReadyReason())
+                        .contains("disk stalled: no pending write completed in"));
         // The other follower has no session with the stalled one, but must not count it either.
         for (int i = 0; i < 3; i++) {
             NodeHealth.Check safe = nodes.get(i).health().safeToRestart();

@@ -15,7 +15,6 @@ import io.zab.Timeouts;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
-import io.zab.message.Message;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
@@ -213,22 +212,7 @@ class StoppedByItselfTest {
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
             opening = () -> network.open(hello, addresses, listener);
             plugIn();
-            return new Endpoint() {
-                @Override
-                public void send(PeerId to, long link, Message message) {
-                    endpoint.send(to, link, message);
-                }
-
-                @Override
-                public void disconnect(PeerId peer, long link, String reason) {
-                    endpoint.disconnect(peer, link, reason);
-                }
-
-                @Override
-                public void close() {
-                    endpoint.close();
-                }
-            };
+            return new ForwardingEndpoint(() -> endpoint);
         }
 
         @Override

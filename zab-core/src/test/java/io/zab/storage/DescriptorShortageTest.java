@@ -10,6 +10,7 @@ import static io.zab.storage.Histories.z;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Jvms;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.StoreOp;
@@ -87,18 +88,9 @@ class DescriptorShortageTest {
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void storeSurvivesRealShortage(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n 256 && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Starved.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
+        ProcessBuilder builder = Jvms.builder(List.of("-XX:TieredStopAtLevel=1"), Starved.class, directory.toString());
+        builder.command().addAll(0, List.of("sh", "-c", "ulimit -n 256 && exec \"$@\"", "sh"));
+        Process process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {

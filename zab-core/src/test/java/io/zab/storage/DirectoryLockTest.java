@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.DataDirectoryException;
+import io.zab.Jvms;
 import io.zab.storage.disk.FileDisk;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -160,14 +161,7 @@ class DirectoryLockTest {
     }
 
     private Process start(String version, Path directory) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        version,
-                        directory.toString())
+        Process process = Jvms.builder(List.of("-XX:TieredStopAtLevel=1"), Holder.class, version, directory.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         processes.add(process);

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.DataDirectoryException;
+import io.zab.Jvms;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.EpochEnds;
@@ -175,12 +176,7 @@ class FileDiskTest {
     }
 
     private Process holder(ProcessBuilder.Redirect errors) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        temporary.toString())
+        return Jvms.builder(List.of(), Holder.class, temporary.toString())
                 .redirectError(errors)
                 .start();
     }

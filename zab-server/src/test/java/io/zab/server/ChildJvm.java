@@ -16,6 +16,9 @@ public final class ChildJvm {
     /** The limit of every wait in these tests. */
     public static final Duration DEADLINE = Duration.ofSeconds(120);
 
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final List<String> CHEAP_FLAGS =
             List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
     private static final int LOG_TAIL_LINES = 25;
@@ -39,7 +42,7 @@ public final class ChildJvm {
             boolean readOutput)
             throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JAVA);
         command.addAll(CHEAP_FLAGS);
         command.addAll(flags);
         // The JVM's own warnings go to standard output by default.
@@ -57,6 +60,15 @@ public final class ChildJvm {
                 .redirectError(toLog)
                 .redirectOutput(readOutput ? ProcessBuilder.Redirect.PIPE : toLog)
                 .start();
+    }
+
+    /** Prepares a JVM with the tests' class path and only these flags, for a caller that handles the process itself. */
+    public static ProcessBuilder builder(List<String> flags, Class<?> program, List<String> arguments) {
+        var builder = new ProcessBuilder(JAVA);
+        builder.command().addAll(flags);
+        builder.command().addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        builder.command().addAll(arguments);
+        return builder;
     }
 
     public Process process() {

@@ -2,6 +2,7 @@ package io.zab.sqlite;
 
 import static io.zab.sqlite.PausedSyncs.PAGES;
 import static io.zab.sqlite.PausedSyncs.WAL;
+import static io.zab.sqlite.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -543,14 +543,6 @@ class PageFlusherTest {
         await(() -> thread.get().getState() != Thread.State.RUNNABLE
                 && Arrays.toString(thread.get().getStackTrace()).matches(".*(Waiting.forEnd|syncFile).*"));
         return result;
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).as("the time left").isPositive();
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     private boolean isPinned() {

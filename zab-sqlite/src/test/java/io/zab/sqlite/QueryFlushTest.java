@@ -2,6 +2,7 @@ package io.zab.sqlite;
 
 import static io.zab.sqlite.PausedSyncs.PAGES;
 import static io.zab.sqlite.PausedSyncs.WAL;
+import static io.zab.sqlite.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,11 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -344,13 +342,5 @@ class QueryFlushTest {
 
     private void awaitUnpinned() throws Exception {
         await(() -> !isPinned());
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).as("the time left").isPositive();
-            LockSupport.parkNanos(5_000_000);
-        }
     }
 }

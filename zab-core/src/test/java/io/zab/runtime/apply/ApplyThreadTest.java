@@ -10,6 +10,7 @@ import io.zab.Reason;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
+import io.zab.Waits;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.BatchBuilder;
@@ -53,7 +54,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,11 +173,7 @@ class ApplyThreadTest {
     private void runUntil(BooleanSupplier seen) throws InterruptedException {
         Thread thread = new Thread(apply);
         thread.start();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!seen.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("timed out; calls were %s", calls).isLessThan(until);
-            Thread.onSpinWait();
-        }
+        Waits.until(Duration.ofSeconds(20), () -> "further calls after " + calls, seen::getAsBoolean);
         apply.close();
         thread.join();
     }

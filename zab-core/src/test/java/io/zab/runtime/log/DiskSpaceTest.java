@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.StorageLowException;
+import io.zab.Waits;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.protocol.PeerMembers;
@@ -82,11 +83,7 @@ class DiskSpaceTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("timed out waiting for: %s", what).isLessThan(until);
-            Thread.onSpinWait();
-        }
+        Waits.until(Duration.ofSeconds(20), () -> what, condition::call);
     }
 
     private static boolean acceptsProposal(ZabNode node) throws Exception {

@@ -8,6 +8,7 @@ import io.zab.Role;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.Waits;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -217,14 +217,10 @@ final class TallyCluster implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier condition) {
-        long until = System.nanoTime() + WAIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until > 0) {
-                throw new AssertionError("Timed out waiting until " + what + ": "
-                        + nodes.values().stream().map(ZabNode::status).toList());
-            }
-            LockSupport.parkNanos(5_000_000);
-        }
+        Waits.until(
+                WAIT,
+                () -> what + ": " + nodes.values().stream().map(ZabNode::status).toList(),
+                condition::getAsBoolean);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.server.ChildJvm;
+import io.zab.server.Waits;
 import io.zab.transport.netty.Tls;
 import java.io.File;
 import java.io.IOException;
@@ -13,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,10 +104,6 @@ class SharedPortUpgradeTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + ChildJvm.DEADLINE.toNanos();
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).as("waiting for " + what).isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
+        Waits.until(ChildJvm.DEADLINE, 50, () -> what, condition::call);
     }
 }

@@ -1,8 +1,8 @@
 package io.zab.examples.docs;
 
 import static io.zab.examples.docs.SeatsProcesses.CLASS_PATH;
-import static io.zab.examples.docs.SeatsProcesses.JAVA;
 import static io.zab.examples.docs.SeatsProcesses.TUTORIAL;
+import static io.zab.server.ChildJvm.JAVA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.tools.machine.FreePorts;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.embedded.Zab;
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.recipes.job.Schedule;
+import io.zab.server.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +45,7 @@ class ReadmeTest {
     }
 
     private static Process start(Class<?> program, Path directory, String... arguments) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(
-                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), program.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
+        return ChildJvm.builder(List.of("-XX:TieredStopAtLevel=1"), program, List.of(arguments))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();

@@ -1,5 +1,6 @@
 package io.zab.examples.docs;
 
+import static io.zab.server.ChildJvm.JAVA;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,8 +22,6 @@ import javax.tools.ToolProvider;
 final class SeatsProcesses {
     static final Path TUTORIAL = Path.of("../docs/tutorial.md");
     static final String CLASS_PATH = System.getProperty("java.class.path");
-    static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final Pattern CLASS = Pattern.compile("```java\\R(.*?class (\\w+).*?)```", Pattern.DOTALL);
 

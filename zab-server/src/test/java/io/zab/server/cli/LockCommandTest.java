@@ -2,6 +2,7 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.server.ChildJvm;
 import io.zab.server.Main;
 import io.zab.server.json.JsonReader;
 import io.zab.server.recipes.ServedCluster;
@@ -129,14 +130,7 @@ class LockCommandTest {
     }
 
     private Process clientProcess(int ttl) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        line.addAll(lock(ttl, OBEDIENT));
-        Process client = new ProcessBuilder(line)
+        Process client = ChildJvm.builder(List.of("-XX:TieredStopAtLevel=1"), Main.class, lock(ttl, OBEDIENT))
                 .redirectErrorStream(true)
                 .redirectOutput(file.resolveSibling("client.log").toFile())
                 .start();

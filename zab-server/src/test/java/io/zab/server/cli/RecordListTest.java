@@ -14,6 +14,7 @@ import io.zab.message.RequestBlock;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
+import io.zab.server.ChildJvm;
 import io.zab.server.Main;
 import io.zab.server.json.JsonReader;
 import io.zab.storage.DiskStore;
@@ -166,12 +167,8 @@ class RecordListTest {
         store.perform(new StoreOp.PublishSnapshot(last, Zxid.NONE));
         stop();
         Path output = other.resolve("output");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder command =
-                new ProcessBuilder(java, "-Xmx24m", Main.class.getName(), "record", "--data", data.toString());
-        command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-
-        Process process = command.redirectErrorStream(true)
+        Process process = ChildJvm.builder(List.of("-Xmx24m"), Main.class, List.of("record", "--data", data.toString()))
+                .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {

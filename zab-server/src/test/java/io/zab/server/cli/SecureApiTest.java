@@ -3,6 +3,7 @@ package io.zab.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.zab.server.ChildJvm;
 import io.zab.server.Main;
 import io.zab.server.http.RawClient;
 import io.zab.transport.netty.keys.HttpsFiles;
@@ -84,7 +85,7 @@ class SecureApiTest {
                 "ZAB_API_TOKEN=$(cat app.token) \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\" " + Main.class.getName()
                         + " lock a --ttl 60000 --timeout 60000 --log trace --ca-file api.pem --server "
                         + shell.port(8081) + " -- env",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.JAVA,
                 System.getProperty("java.class.path"));
         assertThat(output)
                 .contains("ZAB_LOCK_TOKEN=")

@@ -8,6 +8,7 @@ import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
 import io.zab.ResultLostException;
+import io.zab.server.Waits;
 import io.zab.server.json.JsonReader;
 import io.zab.server.kv.FakeNode;
 import io.zab.server.kv.KvStore;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -192,13 +192,11 @@ class HttpServerTest {
     }
 
     private void awaitInFlight(int count) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (server.inFlight() != count) {
-            assertThat(System.nanoTime())
-                    .as("%d requests in flight, not %d", server.inFlight(), count)
-                    .isLessThan(until);
-            Thread.onSpinWait();
-        }
+        Waits.until(
+                Duration.ofSeconds(20),
+                0,
+                () -> count + " requests in flight, not " + server.inFlight(),
+                () -> server.inFlight() == count);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.zab.server.http;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.zab.server.Waits;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,11 +9,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** One loopback connection that sends exactly what the test says, and reads only when the test asks. */
@@ -108,10 +106,6 @@ public final class RawClient implements AutoCloseable {
 
     /** Polls until a condition holds. */
     public static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MILLIS);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - end).as(what).isNegative();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-        }
+        Waits.until(Duration.ofMillis(DEADLINE_MILLIS), 2, () -> what, condition::getAsBoolean);
     }
 }

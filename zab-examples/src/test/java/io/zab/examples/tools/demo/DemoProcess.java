@@ -2,6 +2,8 @@ package io.zab.examples.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.Main;
+import io.zab.server.ChildJvm;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.json.JsonReader;
@@ -25,18 +27,9 @@ final class DemoProcess implements AutoCloseable {
 
     /** Starts the demo with its temporary files in {@code folder}. */
     DemoProcess(Path folder) throws Exception {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + Files.createDirectories(folder.resolve("tmp")),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.zab.examples.Main",
-                        "demo",
-                        "--web",
-                        "--json")
+        String temporary = "-Djava.io.tmpdir=" + Files.createDirectories(folder.resolve("tmp"));
+        List<String> flags = List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", temporary);
+        process = ChildJvm.builder(flags, Main.class, List.of("demo", "--web", "--json"))
                 .redirectError(folder.resolve("demo.log").toFile())
                 .start();
         try {

@@ -2,12 +2,12 @@ package io.zab.examples.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.server.Waits;
 import io.zab.server.page.Browser;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,10 +59,6 @@ class WebDemoExitTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Browser.DEADLINE.toNanos();
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).as(what).isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        }
+        Waits.until(Browser.DEADLINE, 100, () -> what, condition::call);
     }
 }
