@@ -2,6 +2,7 @@ package example.shards;
 
 import io.zab.Codec;
 import io.zab.CommandRejectedException;
+import io.zab.Mount;
 import io.zab.Snapshot;
 import io.zab.Tag;
 import io.zab.Transaction;
@@ -27,6 +28,10 @@ final class Catalog implements TypedStateMachine<Catalog.Command, Catalog.State>
     private static final Codec<State> STATE = Codec.records(State.class);
 
     State state = new State(Map.of(), 0);
+
+    Mount<Command, State, Catalog> mount() {
+        return Mount.of(1, "catalog", 1, Codec.records(Command.class), this);
+    }
 
     @Override
     public State apply(Command command, Transaction transaction) {

@@ -1,8 +1,11 @@
 package example.shards;
 
 import io.zab.Peers;
+import io.zab.ZabException;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Scanner;
 import java.util.TreeMap;
@@ -10,17 +13,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
-/** Runs one process until its input ends, and answers each line of input with one line. */
+/** Runs one process until its input ends, and answers each line of input. */
 public final class ShardServer {
     private ShardServer() {}
 
     public static void main(String[] args) throws Exception {
         if (args.length == 1) {
             Tls.createSharedKey(Path.of(args[0]));
+        } else if (args.length == 3 && args[0].equals("--restore")) {
+            try {
+                Backup.restore(Path.of(args[1]), Integer.parseInt(args[2]), Path.of("data", args[2]));
+                System.out.println("restored");
+            } catch (IOException | RuntimeException e) {
+                System.out.println(describe(e));
+                System.exit(1);
+            }
         } else if (args.length == 3) {
             run(args, ShardServer::execute);
         } else {
-            System.err.println("Pass KEY_FILE to create a key, or KEY_FILE ID PEERS to run a process");
+            System.err.println(
+                    "Pass KEY_FILE to create a key, KEY_FILE ID PEERS to run a process, or --restore FOLDER ID");
             System.exit(2);
         }
     }
@@ -37,7 +49,7 @@ public final class ShardServer {
                     try {
                         System.out.println(commands.apply(shards, words).join());
                     } catch (CompletionException | IllegalArgumentException e) {
-                        System.out.println("failed: " + (e.getCause() == null ? e : e.getCause()).getMessage());
+                        System.out.println(describe(e));
                     }
                 }
             } finally {
@@ -46,12 +58,27 @@ public final class ShardServer {
         }
     }
 
+    private static String describe(Exception failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        // The message of a FileSystemException may be only a path.
+        return "failed: " + (cause instanceof FileSystemException ? cause : cause.getMessage());
+    }
+
     static CompletableFuture<?> execute(Shards shards, String[] words) {
         return switch (words[0] + "/" + (words.length - 1)) {
             case "add/1" -> shards.add(words[1]).thenApply(done -> "added");
             case "remove/1" -> shards.remove(words[1]).thenApply(done -> "removed");
             case "put/2" -> shards.put(words[1], words[2]).thenApply(added -> "stored");
             case "get/1" -> shards.get(words[1]).thenApply(value -> value.orElse("absent"));
+            case "status/0" -> CompletableFuture.completedFuture(Status.of(shards));
+            case "backup/1" -> {
+                try {
+                    Backup.write(shards, Path.of(words[1]));
+                    yield CompletableFuture.completedFuture("written");
+                } catch (IOException | ZabException e) {
+                    yield CompletableFuture.failedFuture(e);
+                }
+            }
             case "leaders/0" -> {
                 var leaders = new TreeMap<String, Object>();
                 shards.open.forEach((prefix, shard) ->
@@ -59,7 +86,8 @@ public final class ShardServer {
                 yield CompletableFuture.completedFuture(leaders);
             }
             default ->
-                throw new IllegalArgumentException("Use add PREFIX, remove PREFIX, put KEY VALUE, get KEY or leaders");
+                throw new IllegalArgumentException(
+                        "Use add PREFIX, remove PREFIX, put KEY VALUE, get KEY, status, leaders or backup FOLDER");
         };
     }
 }

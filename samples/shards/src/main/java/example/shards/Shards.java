@@ -1,21 +1,16 @@
 package example.shards;
 
-import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.Role;
-import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.transport.Transport;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,48 +32,35 @@ import org.slf4j.LoggerFactory;
  */
 final class Shards {
     private static final Logger LOG = LoggerFactory.getLogger(Shards.class);
-    private static final long MIB = 1 << 20;
+    private static final int ADD_SECONDS = 30;
 
     /** Leaves each shard 15 MiB for its buffers and a small table. Raise the divisor by the size of your tables. */
-    private static final int SHARDS_MAX = (int) (Runtime.getRuntime().maxMemory() / (15 * MIB));
+    private static final int SHARDS_MAX = (int) (Runtime.getRuntime().maxMemory() / (15 * Groups.MIB));
 
-    record Shard(int number, ZabNode node, Mount<Table.Command, Boolean, Table> table) {}
+    record Shard(int number, ZabNode node, Mount<Table.Command, Boolean, Table> table, Placement openedWith) {}
 
     final Map<String, Shard> open = new ConcurrentHashMap<>();
-    private final Mount<Catalog.Command, Catalog.State, Catalog> catalog =
-            Mount.of(1, "catalog", 1, Codec.records(Catalog.Command.class), new Catalog());
+    final List<PeerAddress> peers;
+    private final Groups groups;
+
+    /** Opens and closes the nodes, which blocks. After the constructor, only this thread writes the fields below. */
     private final ScheduledExecutorService keeper = Executors.newSingleThreadScheduledExecutor();
-    private final PeerId self;
-    private final List<PeerAddress> peers;
-    private final Path folder;
-    private final Function<String, Transport> transports;
-    private final ZabNode catalogNode;
+
+    volatile ZabNode catalogNode;
+    private volatile Mount<Catalog.Command, Catalog.State, Catalog> catalog;
+
+    /** The catalog as this process last read it, or null before the first read. */
+    volatile Catalog.State listed;
+
+    private Placement placement;
 
     /** Starts the process. {@code transports} returns the transport for a group's name. */
     Shards(int id, List<PeerAddress> peers, Path folder, Function<String, Transport> transports) {
-        this.self = PeerId.of(id);
-        this.peers =
-                peers.stream().sorted(Comparator.comparing(PeerAddress::peer)).toList();
-        this.folder = folder;
-        this.transports = transports;
-        catalogNode = group("catalog").mount(catalog).start();
-        keeper.scheduleWithFixedDelay(() -> attempt("read the catalog", this::sync), 0, 1, TimeUnit.SECONDS);
-        keeper.scheduleWithFixedDelay(this::spreadLeaders, 5, 5, TimeUnit.SECONDS);
-    }
-
-    private ZabNodeBuilder group(String name) {
-        return ZabNode.builder()
-                .cluster(name)
-                .id(self.value())
-                .peers(peers)
-                .dynamicMembership()
-                .dataDir(folder.resolve(name))
-                .transport(transports.apply(name))
-                .timeouts(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(9)))
-                .memoryBudget(48 * MIB) // gives the smallest buffers; the default is half of the heap for each node
-                .outstandingMax(1_024, 2 * MIB) // further writes fail with OverloadedException
-                .snapshotEvery(100_000, 16 * MIB) // the defaults keep over 500 MiB of log for each node
-                .segmentBytes(4 * MIB);
+        this.peers = List.copyOf(peers);
+        this.groups = new Groups(PeerId.of(id), folder, transports);
+        openCatalog();
+        keeper.scheduleWithFixedDelay(() -> attempt("follow the catalog", this::sync), 0, 1, TimeUnit.SECONDS);
+        keeper.scheduleWithFixedDelay(() -> attempt("place the shards", this::place), 5, 5, TimeUnit.SECONDS);
     }
 
     CompletableFuture<Boolean> put(String key, String value) {
@@ -99,9 +80,28 @@ final class Shards {
                 : CompletableFuture.completedFuture(shard);
     }
 
-    /** Adds a shard unless it exists. It serves once every process has opened it, so all of them must run. */
+    /** Adds a shard unless it exists, and completes once it serves. It forms only while all voters run. */
     CompletableFuture<Void> add(String prefix) {
-        return catalog.propose(new Catalog.Add(checked(prefix), SHARDS_MAX)).thenRunAsync(this::sync, keeper);
+        return catalog.propose(new Catalog.Add(checked(prefix), SHARDS_MAX))
+                .thenCompose(state -> awaitReady(prefix, state.numbers().get(prefix), 10 * ADD_SECONDS))
+                .thenCompose(shard -> shard.table().read(table -> table.rows().size())) // fails if it is sealed
+                .thenAccept(size -> {});
+    }
+
+    /** Polls ten times a second, because the keeper may replace the shard's node meanwhile. */
+    private CompletableFuture<Shard> awaitReady(String prefix, int number, int polls) {
+        Shard shard = open.get(prefix);
+        NodeStatus status =
+                shard == null || shard.number() != number ? null : shard.node().status();
+        if (status != null && status.ready()) {
+            return CompletableFuture.completedFuture(shard);
+        }
+        if (polls == 0) {
+            throw new IllegalStateException(
+                    "The shard " + prefix + " is listed, but does not serve yet. " + Status.waitsFor(status));
+        }
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
+                .thenCompose(later -> awaitReady(prefix, number, polls - 1));
     }
 
     private static String checked(String prefix) {
@@ -119,62 +119,76 @@ final class Shards {
                 .thenRunAsync(this::sync, keeper);
     }
 
-    /** Makes this process's shards match the catalog. It runs on the keeper, because opening and closing block. */
+    private void openCatalog() {
+        var mount = new Catalog().mount();
+        catalogNode = groups.open(Groups.CATALOG, peers, mount, ZabNodeBuilder::followPeers);
+        catalog = mount;
+    }
+
+    private void readCatalog() {
+        if (catalogNode.status().role() == Role.STOPPED) {
+            catalogNode.close();
+            openCatalog();
+        }
+        if (catalogNode.status().ready()) {
+            Catalog.State state =
+                    catalog.read(it -> it.state, Duration.ofSeconds(5)).join();
+            PeerAddress own = peers.stream()
+                    .filter(address -> address.peer().equals(groups.self()))
+                    .findAny()
+                    .orElseThrow();
+            placement = Placement.of(catalogNode, own);
+            listed = state;
+        }
+    }
+
+    /** Makes this process's shards match the catalog. While that is unavailable, its last state still reopens them. */
     private void sync() {
-        Catalog.State listed = catalog.read(it -> it.state).join();
+        attempt("read the catalog", this::readCatalog);
+        if (listed == null) {
+            return;
+        }
+        Map<String, Integer> numbers = listed.numbers();
         open.forEach((prefix, shard) -> {
-            boolean failed = shard.node().status().role() == Role.STOPPED; // it is opened again below
-            if (failed || !listed.numbers().containsValue(shard.number())) {
+            if (!numbers.containsValue(shard.number()) || needsNewNode(shard)) {
                 open.remove(prefix).node().close();
             }
         });
         // Until a shard is open, its peers keep calling, and each call costs a TLS handshake. So all open at once.
-        Map<String, Integer> numbers = listed.numbers();
-        inParallel(numbers.keySet().stream()
-                .filter(prefix -> !open.containsKey(prefix))
-                .map(prefix -> () -> attempt("open " + prefix, () -> open.put(prefix, start(numbers.get(prefix))))));
+        Parallel.forEach(
+                numbers.keySet().stream().filter(it -> !open.containsKey(it)).toList(),
+                prefix -> attempt("open " + prefix, () -> open.put(prefix, start(numbers.get(prefix)))));
         for (int number = 1; number <= listed.lastNumber(); number++) {
-            Path files = folder.resolve("shard-" + number);
-            if (!listed.numbers().containsValue(number) && Files.exists(files)) {
-                delete(files);
+            String name = Groups.shard(number);
+            if (!numbers.containsValue(number)) {
+                attempt("delete " + name, () -> groups.delete(name));
             }
         }
+    }
+
+    /** A node can found a shard, or become its voter, only with the current list. Until then no quorum depends on it. */
+    private boolean needsNewNode(Shard shard) {
+        NodeStatus status = shard.node().status();
+        boolean votes =
+                status.bootstrapped() && shard.node().admin().members().voters().contains(groups.self());
+        return status.role() == Role.STOPPED || (!votes && !shard.openedWith().equals(placement));
     }
 
     private Shard start(int number) {
-        var table = Mount.of(1, "table", 1, Codec.records(Table.Command.class), new Table());
-        ZabNodeBuilder builder = group("shard-" + number).priority(isHome(number) ? 1 : 0);
-        return new Shard(number, builder.mount(table).start(), table);
+        var table = new Table().mount();
+        ZabNode node = groups.open(
+                Groups.shard(number), placement.peers(), table, builder -> placement.configure(builder, number));
+        return new Shard(number, node, table, placement);
     }
 
-    private boolean isHome(int number) {
-        return peers.get(number % peers.size()).peer().equals(self);
-    }
-
-    /** Takes back this process's share of the leaders. A priority counts only in an election. */
-    private void spreadLeaders() {
-        for (Shard shard : open.values()) {
-            NodeStatus status = shard.node().status();
-            boolean fit = status.ready()
-                    && !status.diskLow()
-                    && shard.node().admin().poorLinks().isEmpty();
-            if (isHome(shard.number()) && fit && status.role() == Role.FOLLOWING) {
-                shard.node().moveLeadership(self); // the next round repeats a move that has failed
-            }
+    private void place() {
+        if (catalogNode.status().ready()) { // An outdated placement would undo a voter change.
+            readCatalog();
+            open.values().forEach(shard -> placement.adjust(shard.node(), shard.number()));
         }
     }
 
-    private static void delete(Path files) {
-        try (Stream<Path> all = Files.walk(files)) {
-            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            LOG.warn("Cannot delete {} yet: {}", files, e.toString());
-        }
-    }
-
-    /** One shard's error must stop neither the others nor the next round. */
+    /** One group's error must stop neither the others nor the next round. */
     private void attempt(String what, Runnable step) {
         try {
             if (!keeper.isShutdown()) {
@@ -190,14 +204,8 @@ final class Shards {
     /** Closes the shards at the same time, because each leader may take a second to transfer its leadership. */
     void close() throws InterruptedException {
         keeper.shutdown();
-        catalogNode.close();
         keeper.awaitTermination(1, TimeUnit.MINUTES);
-        inParallel(open.values().stream().map(shard -> shard.node()::close)); // each returns within 5 s
-    }
-
-    private static void inParallel(Stream<Runnable> tasks) {
-        CompletableFuture.allOf(tasks.map(task -> CompletableFuture.runAsync(task, each -> new Thread(each).start()))
-                        .toArray(CompletableFuture[]::new))
-                .join();
+        catalogNode.close();
+        Parallel.forEach(open.values(), shard -> shard.node().close()); // each returns within 5 s
     }
 }

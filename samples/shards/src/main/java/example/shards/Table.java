@@ -2,6 +2,7 @@ package example.shards;
 
 import io.zab.Codec;
 import io.zab.CommandRejectedException;
+import io.zab.Mount;
 import io.zab.Snapshot;
 import io.zab.Tag;
 import io.zab.Transaction;
@@ -28,6 +29,10 @@ final class Table implements TypedStateMachine<Table.Command, Boolean> {
 
     private Map<String, String> rows = new TreeMap<>();
     private boolean sealed;
+
+    Mount<Command, Boolean, Table> mount() {
+        return Mount.of(1, "table", 1, Codec.records(Command.class), this);
+    }
 
     @Override
     public Boolean apply(Command command, Transaction transaction) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 
 /** A {@link ShardServer} with further commands, each of which acts on all shards. */
 public final class LoadServer {
@@ -14,7 +15,9 @@ public final class LoadServer {
 
     public static void main(String[] args) throws Exception {
         ShardServer.run(args, (shards, words) -> switch (words[0]) {
-            case "status" -> CompletableFuture.completedFuture(status(shards));
+            case "totals" -> CompletableFuture.completedFuture(totals(shards));
+            case "status" -> ShardServer.execute(shards, words).thenApply(LoadServer::inOneLine);
+            case "add-all" -> addAll(shards, Integer.parseInt(words[1]));
             case "write" -> write(shards, words[1], Integer.parseInt(words[2]));
             case "burst" -> burst(shards, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             case "count" -> count(shards);
@@ -22,8 +25,20 @@ public final class LoadServer {
         });
     }
 
+    private static String inOneLine(Object lines) {
+        return String.join(" | ", lines.toString().lines().toList());
+    }
+
+    /** Adds the shards {@code s1} and so on, which then form at the same time. */
+    private static CompletableFuture<String> addAll(Shards shards, int count) {
+        return CompletableFuture.allOf(IntStream.rangeClosed(1, count)
+                        .mapToObj(number -> shards.add("s" + number))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> "added");
+    }
+
     /** Returns how many shards are ready, are led from here and have stopped, and the sum of their epochs. */
-    private static String status(Shards shards) {
+    private static String totals(Shards shards) {
         List<NodeStatus> all = shards.open.values().stream()
                 .map(shard -> shard.node().status())
                 .toList();

@@ -45,13 +45,13 @@ public final class Measurement {
 
     private static void measureIdle(Processes processes, int seconds) throws Exception {
         TimeUnit.SECONDS.sleep(Math.min(seconds, SETTLE_SECONDS_MAX));
-        long epochs = processes.status(1).epochs();
+        long epochs = processes.totals(1).epochs();
         List<Long> before = cpuNanos(processes);
         long began = System.nanoTime();
         TimeUnit.SECONDS.sleep(seconds);
         List<Long> after = cpuNanos(processes);
         long nanos = System.nanoTime() - began;
-        print("idle for %d s: %d elections", seconds, processes.status(1).epochs() - epochs);
+        print("idle for %d s: %d elections", seconds, processes.totals(1).epochs() - epochs);
         for (int id : Processes.IDS) {
             Path process = Path.of("/proc", "" + processes.handle(id).pid());
             print(
@@ -66,13 +66,13 @@ public final class Measurement {
     }
 
     private static void measureRecovery(Processes processes, int shards) throws IOException {
-        long led = processes.status(2).leading();
+        long led = processes.totals(2).leading();
         long killed = System.nanoTime();
         processes.kill(2);
         processes.write(1, "second", 8);
         print("kill of the leader of %d shards: writes in all shards after %.1f s", led, secondsSince(killed));
 
-        long epochs = processes.status(1).epochs();
+        long epochs = processes.totals(1).epochs();
         long started = System.nanoTime();
         processes.start(2);
         processes.awaitReady(2, shards);
@@ -80,7 +80,7 @@ public final class Measurement {
         processes.awaitSpread(shards);
         print(
                 "restart: leaders spread after %.1f s and %d changes of leader",
-                secondsSince(started), processes.status(1).epochs() - epochs);
+                secondsSince(started), processes.totals(1).epochs() - epochs);
         print("load average: %s", Files.readString(Path.of("/proc/loadavg")).split(" ")[0]);
     }
 

@@ -19,15 +19,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Three {@link LoadServer} processes on this machine. Each logs to a file in the folder. */
+/** {@link LoadServer} processes on this machine, three unless a test starts more. Each logs to a file in the folder. */
 final class Processes implements AutoCloseable {
     static final List<Integer> IDS = List.of(1, 2, 3);
     private static final long DEADLINE_SECONDS = 180;
 
-    record Status(long ready, long leading, long stopped, long epochs) {}
+    record Totals(long ready, long leading, long stopped, long epochs) {}
 
     private final Map<Integer, Process> running = new TreeMap<>();
-    private final String peers = freePeers();
+    private final Map<Integer, Integer> ports = new TreeMap<>();
+    private int nextPort = ThreadLocalRandom.current().nextInt(10_000, 30_000);
     private final Path folder;
     private final List<String> options;
 
@@ -38,16 +39,19 @@ final class Processes implements AutoCloseable {
     }
 
     /** Chooses ports below those of outgoing connections, one of which could take the port of a killed process. */
-    private static String freePeers() {
-        List<String> peers = new ArrayList<>();
-        for (int port = ThreadLocalRandom.current().nextInt(10_000, 30_000); peers.size() < IDS.size(); port++) {
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-                peers.add(IDS.get(peers.size()) + "=127.0.0.1:" + probe.getLocalPort());
+    private int freePort() {
+        while (true) {
+            try (ServerSocket probe = new ServerSocket(nextPort++, 1, InetAddress.getByName("127.0.0.1"))) {
+                return probe.getLocalPort();
             } catch (IOException inUse) {
                 // Try the next port.
             }
         }
-        return String.join(",", peers);
+    }
+
+    /** Gives a process a new address, which only the processes that start later have in their lists. */
+    void move(int id) {
+        ports.remove(id);
     }
 
     /** Starts all processes and adds the shards {@code s1} and so on. Returns when their leaders are spread. */
@@ -55,25 +59,43 @@ final class Processes implements AutoCloseable {
         for (int id : IDS) {
             start(id);
         }
-        for (int shard = 1; shard <= shards; shard++) {
-            String add = "add s" + shard;
-            await(add, () -> ask(1, add).equals("added"));
-        }
+        await("the new shards", () -> ask(1, "add-all " + shards).equals("added"));
         awaitSpread(shards);
     }
 
     void start(int id) throws IOException {
+        start(id, IDS);
+    }
+
+    void start(int id, List<Integer> listed) throws IOException {
+        String peers = listed.stream()
+                .map(peer -> peer + "=127.0.0.1:" + ports.computeIfAbsent(peer, absent -> freePort()))
+                .collect(Collectors.joining(","));
+        running.put(id, launch(id, LoadServer.class, "shards.key", "" + id, peers));
+    }
+
+    /** Runs the restore command, and returns its answer. */
+    String restore(String backup, int id) throws IOException {
+        Process process = launch(id, ShardServer.class, "--restore", backup, "" + id);
+        try {
+            process.onExit().orTimeout(DEADLINE_SECONDS, TimeUnit.SECONDS).join();
+            return process.inputReader().readLine();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private Process launch(int id, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
-        command.addAll(List.of("-cp", absoluteClassPath(), LoadServer.class.getName(), "shards.key", "" + id, peers));
-        running.put(
-                id,
-                new ProcessBuilder(command)
-                        .directory(folder.toFile())
-                        .redirectError(ProcessBuilder.Redirect.appendTo(
-                                folder.resolve(id + ".log").toFile()))
-                        .start());
+        command.addAll(List.of("-cp", absoluteClassPath(), main.getName()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve(id + ".log").toFile()))
+                .start();
     }
 
     private static String absoluteClassPath() {
@@ -120,15 +142,37 @@ final class Processes implements AutoCloseable {
                 () -> ask(id, "write " + key + " " + bytes).equals("stored"));
     }
 
-    Status status(int id) {
-        long[] numbers = Arrays.stream(ask(id, "status").split(" "))
+    Totals totals(int id) {
+        long[] numbers = Arrays.stream(ask(id, "totals").split(" "))
                 .mapToLong(Long::parseLong)
                 .toArray();
-        return new Status(numbers[0], numbers[1], numbers[2], numbers[3]);
+        return new Totals(numbers[0], numbers[1], numbers[2], numbers[3]);
     }
 
     void awaitReady(int id, int shards) {
-        await(shards + " ready shards in process " + id, () -> status(id).ready() == shards);
+        await(shards + " ready shards in process " + id, () -> totals(id).ready() == shards);
+    }
+
+    /** Waits until a process is ready, and each of its groups has the given voters. */
+    void awaitVoters(int id, List<Integer> voters) {
+        String[] last = {""};
+        try {
+            await("the voters " + voters + " in process " + id, () -> {
+                last[0] = ask(id, "status");
+                return Arrays.stream(last[0].split(" \\| "))
+                        .allMatch(line -> line.startsWith("process: ready") || line.contains(", voters " + voters));
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ": " + last[0] + "\n" + log(id), e);
+        }
+    }
+
+    /** Restarts a process with another list once that is safe, and waits until it is ready. */
+    void edit(int id, List<Integer> listed) throws IOException {
+        await("a safe restart of " + id, () -> ask(id, "status").endsWith(", safe to restart"));
+        kill(id);
+        start(id, listed);
+        await("process " + id, () -> ask(id, "status").contains("process: ready"));
     }
 
     /** Waits until every process is ready and names each shard's home as its leader. */

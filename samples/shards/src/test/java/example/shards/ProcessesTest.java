@@ -80,7 +80,7 @@ class ProcessesTest {
     private void assertAllServe() {
         for (int id : Processes.IDS) {
             assertFalse(processes.log(id).contains("OutOfMemory"), processes.log(id));
-            assertEquals(0, processes.status(id).stopped());
+            assertEquals(0, processes.totals(id).stopped());
             processes.write(id, "last", 8);
         }
     }

@@ -121,14 +121,44 @@ class ShardsTest {
     }
 
     @Test
+    void aCatalogWhoseNodeHasStoppedIsOpenedAgain() {
+        add("orders");
+
+        services.get(3).catalogNode.close();
+
+        await(
+                "a catalog with a leader",
+                () -> services.get(3).catalogNode.status().ready());
+        await(
+                "a new shard",
+                () -> services.get(3)
+                        .add("users")
+                        .handle((done, e) -> e == null)
+                        .join());
+    }
+
+    @Test
+    void aStoppedShardIsOpenedAgainWhileTheCatalogIsUnavailable() {
+        add("orders");
+        networks.get("catalog").cut(3, 1);
+        networks.get("catalog").cut(3, 2);
+        services.get(3).catalogNode.close();
+
+        services.get(3).open.get("orders").node().close();
+
+        await("the new node", () -> isReady(3, "orders"));
+    }
+
+    @Test
     void aServiceThatMissedARemovalDeletesTheShardAndJoinsItsSuccessor() throws InterruptedException {
         add("orders");
         services.get(3).put("orders/17", "paid").join();
         services.remove(3).close();
 
         services.get(1).remove("orders").join();
-        services.get(1).add("orders").join();
+        CompletableFuture<Void> added = services.get(1).add("orders");
         start(3);
+        added.join();
 
         await("the new shard", () -> isReady(3, "orders"));
         assertEquals(Optional.empty(), services.get(3).get("orders/17").join());

@@ -1,0 +1,78 @@
+package example.shards;
+
+import io.zab.Members;
+import io.zab.NodeStatus;
+import io.zab.PeerAddress;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.VoterChange;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where the shards vote and lead. Only the catalog follows the peer list, and the shards follow the catalog's voters.
+ * So the processes agree on a new shard's voters even while their lists differ.
+ *
+ * @param voters the catalog's voters
+ * @param peers this process and the voters, at the addresses that they have announced to the catalog's node
+ */
+record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers) {
+    private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
+
+    static Placement of(ZabNode catalog, PeerAddress own) {
+        SortedSet<PeerId> voters = catalog.admin().members().voters();
+        Map<PeerId, PeerAddress> addresses = new TreeMap<>(catalog.admin().addresses());
+        addresses.keySet().retainAll(voters);
+        addresses.put(own.peer(), own);
+        return new Placement(own.peer(), voters, List.copyOf(addresses.values()));
+    }
+
+    /** Lets this process found a shard only if it is a voter and knows all others, so that each shard forms once. */
+    ZabNodeBuilder configure(ZabNodeBuilder builder, int number) {
+        boolean founder = voters.contains(self) && peers.size() == voters.size();
+        return (founder ? builder : builder.joinOnly()).priority(isHome(number) ? 1 : 0);
+    }
+
+    private boolean isHome(int number) {
+        return List.copyOf(voters).get(number % voters.size()).equals(self);
+    }
+
+    /** Requests the next change that a shard needs. The next call repeats a request that has failed. */
+    void adjust(ZabNode node, int number) {
+        NodeStatus status = node.status();
+        Members members = node.admin().members();
+        if (!status.ready() || !members.pendingVoters().isEmpty()) {
+            return;
+        }
+        if (members.voters().equals(voters)) {
+            // A priority counts only in an election, so a restarted process must take back its share of the leaders.
+            boolean fit = !status.diskLow() && node.admin().poorLinks().isEmpty();
+            if (isHome(number) && fit && status.role() == Role.FOLLOWING) {
+                node.moveLeadership(self);
+            }
+        } else if (status.role() == Role.LEADING) {
+            VoterChange change = VoterChange.create()
+                    .add(without(voters, members.voters()))
+                    .remove(without(members.voters(), voters))
+                    .settingsUpdated(); // Each start takes a shard's list from the catalog, so no list is outdated.
+            node.admin().change(change, Duration.ofSeconds(4)).exceptionally(e -> {
+                LOG.warn("The voters of {} are not {} yet: {}", status.cluster(), voters, e.getMessage());
+                return null;
+            });
+        }
+    }
+
+    private static int[] without(SortedSet<PeerId> all, SortedSet<PeerId> excluded) {
+        return all.stream()
+                .filter(id -> !excluded.contains(id))
+                .mapToInt(PeerId::value)
+                .toArray();
+    }
+}
