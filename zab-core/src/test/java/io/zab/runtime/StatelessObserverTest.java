@@ -108,7 +108,7 @@ class StatelessObserverTest {
 
     /** Rule O7. A separate commit would double the count. */
     @Test
-    void leaderSendsOneMessagePerWriteAndTheObserverStoresAll() {
+    void leaderSendsOneMessagePerWriteAndTheObserverStoresAll() throws Exception {
         CountingTransport counted = new CountingTransport(cluster.network.transport());
         ZabNode voter = cluster.start(1, builder -> builder.dynamicMembership().transport(counted));
         Journal journal = new Journal();
