@@ -31,7 +31,7 @@ class CutFollowerTest {
         lab.delay(all(), 150);
         lab.run(4);
         lab.heal();
-        lab.run(3);
+        lab.run(4);
     }
 
     @ParameterizedTest
@@ -238,6 +238,23 @@ class CutFollowerTest {
 
         lab.loseRepeatedly(everywhere ? all() : around(lab.others().get(0)), 10);
         lab.run(600);
+
+        assertThat(lab.transfers()).isZero();
+    }
+
+    @Test
+    void linkThatHasJustBeenLossyCannotShowACut() {
+        LinkLab lab = lab(3);
+        lab.lose(all(), 30);
+        lab.run(15);
+        lab.heal();
+        lab.run(1);
+
+        // By chance, one link loses a packet three times while the others lose none.
+        lab.stall(between(lab.first, lab.others().get(0)));
+        lab.run(1.5);
+        lab.heal();
+        lab.run(3);
 
         assertThat(lab.transfers()).isZero();
     }
