@@ -45,8 +45,8 @@ final class LastingLinkFault {
 
     private static final long SECOND = 1_000_000_000;
 
-    /** The links need 20 s to be clean after the run's earlier faults. A transfer among those adds its cool-down. */
-    private static final int QUIET_SECONDS = 23;
+    /** After the run's earlier faults, a voter whose state machine has stalled is no target for 30 s. A transfer adds its cool-down. */
+    private static final int QUIET_SECONDS = 32;
 
     private static final int COOL_DOWN_SECONDS = 62;
 
