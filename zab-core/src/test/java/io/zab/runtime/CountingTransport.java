@@ -67,7 +67,13 @@ final class CountingTransport implements Transport {
 
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-        Endpoint endpoint = delegate.open(hello, addresses, listener);
+        return open(hello, addresses, listener, 1);
+    }
+
+    @Override
+    public Endpoint open(
+            Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener, int level) {
+        Endpoint endpoint = delegate.open(hello, addresses, listener, level);
         return new ForwardingEndpoint(() -> endpoint) {
             @Override
             public void send(PeerId to, long link, Message message) {
