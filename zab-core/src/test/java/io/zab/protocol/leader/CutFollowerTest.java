@@ -233,11 +233,29 @@ class CutFollowerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void briefSilenceUnderSteadyLossMakesNoLinkClean(boolean everywhere) {
+    void leaderStaysUnderSteadyLossThatSilencesLinksBriefly(boolean everywhere) {
         LinkLab lab = lab(3);
 
         lab.loseRepeatedly(everywhere ? all() : around(lab.others().get(0)), 10);
         lab.run(600);
+
+        assertThat(lab.transfers()).isZero();
+    }
+
+    @Test
+    void offerDuringABriefSilenceMakesNoLinkClean() {
+        LinkLab lab = lab(3);
+        lab.lose(all(), 30);
+        lab.run(15);
+
+        // By chance, the link between the followers loses nothing for a few seconds.
+        lab.heal();
+        lab.lose(around(lab.first), 30);
+        lab.run(5);
+        lab.stall((from, to) -> from == lab.others().get(0) && to == lab.first);
+        lab.run(0.8);
+        lab.heal();
+        lab.run(3);
 
         assertThat(lab.transfers()).isZero();
     }
