@@ -114,8 +114,12 @@ public final class ScaleCommand extends Subcommand {
             runner.attempt(subject.label(), () -> {
                 ScaleRun.Result result =
                         data.inSubdirectory(path -> observerData.inSubdirectory(observerPath -> ScaleRun.measure(
-                                subject, plan, path, new ObserverJvms.Placement(launcher, observerPath), log)));
-                results.add(result);
+                                subject,
+                                plan,
+                                path,
+                                new ObserverJvms.Placement(launcher, observerPath),
+                                log,
+                                results::add)));
                 progress.println(ScaleTable.markdown(List.of(result)));
                 if (timeline) {
                     result.kills.forEach(kill -> kill.timeline().forEach(progress::println));

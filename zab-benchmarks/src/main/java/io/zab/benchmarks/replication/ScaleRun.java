@@ -84,8 +84,14 @@ final class ScaleRun {
         leader = voters.awaitLeader();
     }
 
+    /** Passes the result to {@code beforeKills} too, so that a failed kill does not lose the figures of the loads. */
     static Result measure(
-            Subject subject, Plan plan, Path directory, ObserverJvms.Placement placement, Consumer<String> progress)
+            Subject subject,
+            Plan plan,
+            Path directory,
+            ObserverJvms.Placement placement,
+            Consumer<String> progress,
+            Consumer<Result> beforeKills)
             throws Exception {
         List<Integer> ports = Loopback.freePorts((VOTERS + subject.observers()) * Layout.PORTS_PER_VOTER);
         int firstObserverPort = VOTERS * Layout.PORTS_PER_VOTER;
@@ -98,11 +104,11 @@ final class ScaleRun {
         voterOptions.add("-D" + VoterJvm.DYNAMIC_PROPERTY + "=true");
         try (JvmCluster voters = JvmCluster.start(layout, VOTERS, jvm -> List.of(), voterOptions);
                 ObserverJvms observers = ObserverJvms.start(layout, placement, plan.jvmOptions())) {
-            return new ScaleRun(voters, observers, plan, subject).run(progress);
+            return new ScaleRun(voters, observers, plan, subject).run(progress, beforeKills);
         }
     }
 
-    private Result run(Consumer<String> progress) throws Exception {
+    private Result run(Consumer<String> progress, Consumer<Result> beforeKills) throws Exception {
         for (int inFlight : List.of(IN_FLIGHT, 1)) {
             plan.warmUp().run(result.subject.label() + ", " + inFlight + " in flight", turn -> {
                 double rate = load(inFlight, turn).perSecond();
@@ -119,6 +125,7 @@ final class ScaleRun {
         if (!voters.awaitLeader().equals(leader)) {
             throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
         }
+        beforeKills.accept(result);
         if (plan.rows().contains(ScaleRow.FAILOVER)) {
             killLeaders(progress);
         }

@@ -40,6 +40,10 @@ final class ZooKeeperVoter implements Voter {
         if (tuned) {
             EnsembleServer.tune();
         }
+        if (tuned && layout.observers() > 0) {
+            // By default, a server that has missed an election doubles its pause between two queries up to a minute.
+            System.setProperty("zookeeper.fastleader.maxNotificationInterval", "800");
+        }
         firstObserverId = layout.voters() + 1;
         boolean observer = index >= layout.voters();
         if (observer) {
