@@ -29,7 +29,9 @@ class MoveLeadershipTest {
     }
 
     private void start(Consumer<ZabNodeBuilder> change) {
-        cluster.ids().forEach(id -> cluster.start(id, builder -> change.accept(builder.timeouts(LONG))));
+        cluster.ids()
+                .forEach(id -> cluster.start(
+                        id, builder -> change.accept(builder.timeouts(LONG).transferOnPoorLinks(false))));
         cluster.awaitAllReady();
     }
 

@@ -147,7 +147,9 @@ class ReadsTest {
 
     @Test
     void readAtLeastWaitsForZxid() throws Exception {
-        try (RuntimeCluster cluster = RuntimeCluster.ready("place")) {
+        try (RuntimeCluster cluster = new RuntimeCluster("place", 3)) {
+            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.transferOnPoorLinks(false)));
+            cluster.awaitAllReady();
             int leader = cluster.leader();
             int follower = cluster.follower();
             cluster.network.cutOneWay(leader, follower);

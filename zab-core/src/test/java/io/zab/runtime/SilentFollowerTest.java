@@ -24,7 +24,11 @@ class SilentFollowerTest {
             TreeMap<Integer, CountingTransport> transports = new TreeMap<>();
             for (int id : cluster.ids()) {
                 transports.put(id, new CountingTransport(cluster.network.transport(id)));
-                cluster.start(id, builder -> builder.timeouts(longTimeouts).transport(transports.get(id)));
+                cluster.start(
+                        id,
+                        builder -> builder.timeouts(longTimeouts)
+                                .transferOnPoorLinks(false)
+                                .transport(transports.get(id)));
             }
             cluster.awaitAllReady();
             int leader = cluster.leader();

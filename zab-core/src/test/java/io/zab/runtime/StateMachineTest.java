@@ -302,7 +302,8 @@ class StateMachineTest {
                         id,
                         builder -> builder.snapshotEvery(50, 1 << 30)
                                 .segmentBytes(64 << 10)
-                                .timeouts(longTimeouts));
+                                .timeouts(longTimeouts)
+                                .transferOnPoorLinks(false));
             }
             cluster.awaitAllReady();
             int leader = cluster.leader();

@@ -296,7 +296,10 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         network.partition(inside);
     }
 
-    /** Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. */
+    /**
+     * Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. A leader at either
+     * end soon gives way to a third voter, unless {@code transferOnPoorLinks(false)} is set.
+     */
     public synchronized void cutOneWay(int from, int to) {
         nodes.requireOpen();
         nodes.requireId(from);

@@ -39,7 +39,8 @@ class TestClusterTest {
     /** No node times out during a test, so every reaction is to a reset or a message. */
     private static Sum withoutTimeouts(ZabNodeBuilder builder) {
         Duration never = Duration.ofMinutes(10);
-        return Sum.addTo(builder.timeouts(new Timeouts(Duration.ofMillis(20), never, never)));
+        return Sum.addTo(builder.timeouts(new Timeouts(Duration.ofMillis(20), never, never))
+                .transferOnPoorLinks(false));
     }
 
     private static void assertTotals(TestCluster<Sum> cluster, long total) {
