@@ -9,6 +9,7 @@ import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -58,10 +59,8 @@ record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers)
                 node.moveLeadership(self);
             }
         } else if (status.role() == Role.LEADING) {
-            VoterChange change = VoterChange.create()
-                    .add(without(voters, members.voters()))
-                    .remove(without(members.voters(), voters))
-                    .settingsUpdated(); // Each start takes a shard's list from the catalog, so no list is outdated.
+            // Each start takes a shard's list from the catalog, so no setting can be outdated.
+            VoterChange change = change(members.voters(), voters).settingsUpdated();
             node.admin().change(change, Duration.ofSeconds(4)).exceptionally(e -> {
                 LOG.warn("The voters of {} are not {} yet: {}", status.cluster(), voters, e.getMessage());
                 return null;
@@ -69,7 +68,11 @@ record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers)
         }
     }
 
-    private static int[] without(SortedSet<PeerId> all, SortedSet<PeerId> excluded) {
+    static VoterChange change(Collection<PeerId> from, Collection<PeerId> to) {
+        return VoterChange.create().add(without(to, from)).remove(without(from, to));
+    }
+
+    private static int[] without(Collection<PeerId> all, Collection<PeerId> excluded) {
         return all.stream()
                 .filter(id -> !excluded.contains(id))
                 .mapToInt(PeerId::value)

@@ -70,6 +70,7 @@ public final class ShardServer {
             case "remove/1" -> shards.remove(words[1]).thenApply(done -> "removed");
             case "put/2" -> shards.put(words[1], words[2]).thenApply(added -> "stored");
             case "get/1" -> shards.get(words[1]).thenApply(value -> value.orElse("absent"));
+            case "resize/0" -> shards.resize().thenApply(done -> "resized");
             case "status/0" -> CompletableFuture.completedFuture(Status.of(shards));
             case "backup/1" -> {
                 try {
@@ -87,7 +88,7 @@ public final class ShardServer {
             }
             default ->
                 throw new IllegalArgumentException(
-                        "Use add PREFIX, remove PREFIX, put KEY VALUE, get KEY, status, leaders or backup FOLDER");
+                        "Use add PREFIX, remove PREFIX, put KEY VALUE, get KEY, status, leaders, resize or backup FOLDER");
         };
     }
 }

@@ -1,5 +1,6 @@
 package example.shards;
 
+import io.zab.ClusterAdmin;
 import io.zab.Mount;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
@@ -14,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,6 +120,18 @@ final class Shards {
                 .thenCompose(shard -> shard.table().propose(new Table.Seal()).thenApply(done -> shard.number()))
                 .thenCompose(number -> catalog.propose(new Catalog.Remove(number)))
                 .thenRunAsync(this::sync, keeper);
+    }
+
+    /** Makes the listed processes the voters, if the catalog has not noticed an edit of the list. */
+    CompletableFuture<?> resize() {
+        ClusterAdmin admin = catalogNode.admin();
+        Set<PeerId> ids = peers.stream().map(PeerAddress::peer).collect(Collectors.toSet());
+        return catalogNode.readBarrier().thenCompose(current -> {
+            Set<PeerId> voters = admin.members().voters();
+            return voters.equals(ids)
+                    ? CompletableFuture.completedFuture(null)
+                    : admin.change(Placement.change(voters, ids), Duration.ofSeconds(30));
+        });
     }
 
     private void openCatalog() {

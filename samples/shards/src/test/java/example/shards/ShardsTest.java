@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.zab.CommandRejectedException;
 import io.zab.NotAppliedException;
+import io.zab.PeerId;
 import io.zab.Peers;
 import io.zab.Role;
 import io.zab.transport.InMemoryNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,11 +49,15 @@ class ShardsTest {
     }
 
     private void start(int id) {
+        start(id, "1=a:7400,2=b:7400,3=c:7400");
+    }
+
+    private void start(int id, String peers) {
         services.put(
                 id,
                 new Shards(
                         id,
-                        Peers.parse("1=a:7400,2=b:7400,3=c:7400"),
+                        Peers.parse(peers),
                         folder.resolve("" + id),
                         group -> networks.computeIfAbsent(group, absent -> new InMemoryNetwork())
                                 .transport(id)));
@@ -184,6 +190,32 @@ class ShardsTest {
         networks.get("catalog").heal();
         removal.exceptionallyCompose(e -> services.get(1).remove("orders")).join();
         await("the removal", () -> services.get(3).open.isEmpty());
+    }
+
+    @Test
+    void resizeCarriesOutAnEditThatTheCatalogHasMissed() throws InterruptedException {
+        String four = "1=a:7400,2=b:7400,3=c:7400,4=d:7400";
+        add("orders");
+        for (int id : IDS) {
+            services.remove(id).close();
+            // Without followPeers(), a node forgets which list it had.
+            new Groups(PeerId.of(id), folder.resolve("" + id), group -> new InMemoryNetwork().transport(id))
+                    .open(Groups.CATALOG, Peers.parse(four), new Catalog().mount(), builder -> builder)
+                    .close();
+        }
+        List.of(1, 2, 3, 4).forEach(id -> start(id, four));
+        await("the fourth process", () -> isReady(4, "orders"));
+
+        await(
+                "the change",
+                () -> services.get(4).resize().handle((done, e) -> e == null).join());
+
+        await(
+                "four voters",
+                () -> Status.of(services.get(1))
+                        .lines()
+                        .allMatch(line -> line.contains("voters [1, 2, 3, 4], ready") || line.startsWith("process")));
+        services.get(1).resize().join();
     }
 
     @Test
