@@ -19,18 +19,6 @@ public final class LinkLab {
 
     private static final int FOR_EVER_MILLIS = 100_000_000;
 
-    /** The timeouts of the sample with many shards. */
-    public static final PeerSettings.Timings SLOW_HEARTBEAT = new PeerSettings.Timings(
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(9),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(10),
-            Duration.ofMillis(25),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(3));
-
     public final LocalCluster cluster;
     public final int first;
     private final SplittableRandom random;
@@ -54,6 +42,21 @@ public final class LinkLab {
         cluster.runUntil(cluster::allReady);
         run(timings.heartbeat().toMillis() / 4.0);
         first = leader();
+    }
+
+    /** Returns the timeouts of a node with this heartbeat and a follower timeout of 10 s. */
+    public static PeerSettings.Timings withHeartbeat(Duration heartbeat) {
+        Duration timeout = Duration.ofSeconds(10);
+        return new PeerSettings.Timings(
+                heartbeat,
+                timeout,
+                Duration.ofSeconds(9),
+                heartbeat.multipliedBy(5),
+                timeout,
+                timeout,
+                Duration.ofMillis(25),
+                timeout,
+                Duration.ofSeconds(3));
     }
 
     public void run(double seconds) {

@@ -10,6 +10,7 @@ import io.zab.Zxid;
 import io.zab.protocol.DriverSettings.LinkPolicy;
 import io.zab.protocol.LinkLab;
 import io.zab.protocol.LocalCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -261,6 +262,18 @@ class CutFollowerTest {
     }
 
     @Test
+    void shortHeartbeatDoesNotMakeARetransmissionACut() {
+        LinkLab lab = new LinkLab(3, 1, LinkPolicy.GIVE_WAY, LinkLab.withHeartbeat(Duration.ofMillis(20)), id -> true);
+
+        lab.stall(between(lab.first, lab.others().get(0)));
+        lab.run(0.35);
+        lab.heal();
+        lab.run(3);
+
+        assertThat(lab.transfers()).isZero();
+    }
+
+    @Test
     void linkThatHasJustBeenLossyCannotShowACut() {
         LinkLab lab = lab(3);
         lab.lose(all(), 30);
@@ -348,7 +361,7 @@ class CutFollowerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void nodeThatTakesTheLeadershipWhileItHasNoPoorLinkDoesNotUndoTheTransfer(boolean homeLeads) {
-        LinkLab lab = new LinkLab(3, 1, LinkPolicy.GIVE_WAY, LinkLab.SLOW_HEARTBEAT, id -> true);
+        LinkLab lab = new LinkLab(3, 1, LinkPolicy.GIVE_WAY, LinkLab.withHeartbeat(Duration.ofSeconds(1)), id -> true);
         int follower = lab.others().get(0);
         int home = homeLeads ? lab.first : follower;
 
