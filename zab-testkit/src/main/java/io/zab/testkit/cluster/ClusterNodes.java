@@ -124,6 +124,7 @@ final class ClusterNodes<T extends @Nullable Object> {
                 .cluster(name)
                 .storage(roster.storage(id))
                 .timeouts(TIMEOUTS)
+                .transferOnPoorLinks(false) // A test that cuts a link usually wants a follower to fall behind.
                 .proposeTimeout(ClusterWaits.WAIT);
         if (restored != null) {
             builder.diskReserve(0); // The temporary directory may be on a small disk.

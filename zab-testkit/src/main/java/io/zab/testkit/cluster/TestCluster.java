@@ -298,7 +298,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /**
      * Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. A leader at either
-     * end soon gives way to a third voter, unless {@code transferOnPoorLinks(false)} is set.
+     * end stays, unless the setup function calls {@code transferOnPoorLinks(true)}, which is the default outside tests.
      */
     public synchronized void cutOneWay(int from, int to) {
         nodes.requireOpen();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.DeadlinePassedException;
 import io.zab.NodeStatus;
 import io.zab.Reason;
 import io.zab.Role;
@@ -39,8 +40,7 @@ class TestClusterTest {
     /** No node times out during a test, so every reaction is to a reset or a message. */
     private static Sum withoutTimeouts(ZabNodeBuilder builder) {
         Duration never = Duration.ofMinutes(10);
-        return Sum.addTo(builder.timeouts(new Timeouts(Duration.ofMillis(20), never, never))
-                .transferOnPoorLinks(false));
+        return Sum.addTo(builder.timeouts(new Timeouts(Duration.ofMillis(20), never, never)));
     }
 
     private static void assertTotals(TestCluster<Sum> cluster, long total) {
@@ -195,6 +195,31 @@ class TestClusterTest {
             cluster.heal();
             assertThat(forwarded.join()).isEqualTo(5);
         }
+    }
+
+    @Test
+    void followerThatIsCutFromTheLeaderStaysOutByDefault() {
+        try (TestCluster<Sum> cluster = TestCluster.start(3, Sum::addTo)) {
+            assertThat(readBehindACut(cluster, Duration.ofSeconds(6)))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(DeadlinePassedException.class);
+        }
+    }
+
+    @Test
+    void followerThatIsCutFromTheLeaderServesAgainIfTheSetupAllowsTheTransfer() {
+        try (TestCluster<Sum> cluster = TestCluster.start(3, builder -> Sum.addTo(builder.transferOnPoorLinks(true)))) {
+            assertThat(readBehindACut(cluster, Duration.ofMinutes(1)).join()).isZero();
+        }
+    }
+
+    private static CompletableFuture<Long> readBehindACut(TestCluster<Sum> cluster, Duration deadline) {
+        cluster.awaitConverged();
+        int leader = cluster.awaitLeader();
+        int follower = cluster.others(leader).get(0);
+        cluster.cutOneWay(leader, follower);
+        return cluster.get(follower).mount().read(sum -> sum.total, deadline);
     }
 
     @Test
