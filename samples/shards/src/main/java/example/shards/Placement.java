@@ -22,17 +22,24 @@ import org.slf4j.LoggerFactory;
  * So the processes agree on a new shard's voters even while their lists differ.
  *
  * @param voters the catalog's voters
- * @param peers this process and the voters, at the addresses that they have announced to the catalog's node
+ * @param peers the list for a shard's node. It has the addresses that the voters have announced to the catalog
  */
 record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers) {
     private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
 
-    static Placement of(ZabNode catalog, PeerAddress own) {
+    static Placement of(ZabNode catalog, List<PeerAddress> listed) {
+        PeerId self = catalog.status().id();
         SortedSet<PeerId> voters = catalog.admin().members().voters();
         Map<PeerId, PeerAddress> addresses = new TreeMap<>(catalog.admin().addresses());
         addresses.keySet().retainAll(voters);
-        addresses.put(own.peer(), own);
-        return new Placement(own.peer(), voters, List.copyOf(addresses.values()));
+        for (PeerAddress address : listed) {
+            if (address.peer().equals(self)) {
+                addresses.put(self, address);
+            } else if (!voters.contains(self)) {
+                addresses.putIfAbsent(address.peer(), address); // It may become a voter together with this process.
+            }
+        }
+        return new Placement(self, voters, List.copyOf(addresses.values()));
     }
 
     /** Lets this process found a shard only if it is a voter and knows all others, so that each shard forms once. */

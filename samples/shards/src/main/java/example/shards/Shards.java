@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Shards {
     private static final Logger LOG = LoggerFactory.getLogger(Shards.class);
-    private static final int ADD_SECONDS = 30;
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     /** Leaves each shard 15 MiB for its buffers and a small table. Raise the divisor by the size of your tables. */
     private static final int SHARDS_MAX = (int) (Runtime.getRuntime().maxMemory() / (15 * Groups.MIB));
@@ -85,26 +85,27 @@ final class Shards {
 
     /** Adds a shard unless it exists, and completes once it serves. It forms only while all voters run. */
     CompletableFuture<Void> add(String prefix) {
+        long untilNanos = System.nanoTime() + DEADLINE.toNanos();
         return catalog.propose(new Catalog.Add(checked(prefix), SHARDS_MAX))
-                .thenCompose(state -> awaitReady(prefix, state.numbers().get(prefix), 10 * ADD_SECONDS))
+                .thenCompose(state -> awaitReady(prefix, state.numbers().get(prefix), untilNanos))
                 .thenCompose(shard -> shard.table().read(table -> table.rows().size())) // fails if it is sealed
                 .thenAccept(size -> {});
     }
 
-    /** Polls ten times a second, because the keeper may replace the shard's node meanwhile. */
-    private CompletableFuture<Shard> awaitReady(String prefix, int number, int polls) {
+    /** Polls, because the keeper may replace the shard's node meanwhile. */
+    private CompletableFuture<Shard> awaitReady(String prefix, int number, long untilNanos) {
         Shard shard = open.get(prefix);
         NodeStatus status =
                 shard == null || shard.number() != number ? null : shard.node().status();
         if (status != null && status.ready()) {
             return CompletableFuture.completedFuture(shard);
         }
-        if (polls == 0) {
+        if (System.nanoTime() - untilNanos > 0) {
             throw new IllegalStateException(
                     "The shard " + prefix + " is listed, but does not serve yet. " + Status.waitsFor(status));
         }
-        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS))
-                .thenCompose(later -> awaitReady(prefix, number, polls - 1));
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS))
+                .thenCompose(later -> awaitReady(prefix, number, untilNanos));
     }
 
     private static String checked(String prefix) {
@@ -130,7 +131,7 @@ final class Shards {
             Set<PeerId> voters = admin.members().voters();
             return voters.equals(ids)
                     ? CompletableFuture.completedFuture(null)
-                    : admin.change(Placement.change(voters, ids), Duration.ofSeconds(30));
+                    : admin.change(Placement.change(voters, ids), DEADLINE);
         });
     }
 
@@ -148,11 +149,7 @@ final class Shards {
         if (catalogNode.status().ready()) {
             Catalog.State state =
                     catalog.read(it -> it.state, Duration.ofSeconds(5)).join();
-            PeerAddress own = peers.stream()
-                    .filter(address -> address.peer().equals(groups.self()))
-                    .findAny()
-                    .orElseThrow();
-            placement = Placement.of(catalogNode, own);
+            placement = Placement.of(catalogNode, peers);
             listed = state;
         }
     }
@@ -181,12 +178,14 @@ final class Shards {
         }
     }
 
-    /** A node can found a shard, or become its voter, only with the current list. Until then no quorum depends on it. */
+    /** A node can found a shard, or become its voter, only if it lists all voters. Until then no quorum needs it. */
     private boolean needsNewNode(Shard shard) {
         NodeStatus status = shard.node().status();
-        boolean votes =
-                status.bootstrapped() && shard.node().admin().members().voters().contains(groups.self());
-        return status.role() == Role.STOPPED || (!votes && !shard.openedWith().equals(placement));
+        boolean votes = shard.node().admin().members().voters().contains(groups.self());
+        boolean outdated = status.bootstrapped()
+                ? !votes && !shard.openedWith().peers().containsAll(placement.peers())
+                : !shard.openedWith().equals(placement);
+        return outdated || status.role() == Role.STOPPED;
     }
 
     private Shard start(int number) {
