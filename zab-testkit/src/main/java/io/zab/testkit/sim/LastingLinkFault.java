@@ -1,5 +1,6 @@
 package io.zab.testkit.sim;
 
+import io.zab.protocol.Mark;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,9 @@ final class LastingLinkFault {
 
     private static final int CUT_SECONDS = 2;
 
+    /** A leader does not give way this early in an epoch, and some runs use up an epoch every few writes. */
+    private static final int NEW_EPOCH_SECONDS = 3;
+
     private static final int STABLE_SECONDS = 15;
 
     private final Simulation simulation;
@@ -81,7 +85,11 @@ final class LastingLinkFault {
     }
 
     void run(long until) {
-        if (!pass(QUIET_SECONDS + (simulation.hasTransferred() ? COOL_DOWN_SECONDS : 0), until)) {
+        if (!pass(QUIET_SECONDS - NEW_EPOCH_SECONDS + (simulation.hasTransferred() ? COOL_DOWN_SECONDS : 0), until)) {
+            return;
+        }
+        long fullEpochs = fullEpochs();
+        if (!pass(NEW_EPOCH_SECONDS, until)) {
             return;
         }
         int first = leader().id();
@@ -90,7 +98,7 @@ final class LastingLinkFault {
         int cutFrom = inject(first);
         boolean follows = scope == Scope.FOLLOWS_THE_LEADERSHIP;
         if (cutFrom != 0 && (kind == Kind.CUT || kind == Kind.CUT_ONE_WAY)) {
-            checkPromptService(cutFrom, until);
+            checkPromptService(cutFrom, fullEpochs, until);
         }
         // Such trouble must have had the time to bring the leadership back to the first leader twice.
         if (!pass(follows ? 2 * (options.peers * RECOVERY_SECONDS + COOL_DOWN_SECONDS) : RECOVERY_SECONDS, until)) {
@@ -152,13 +160,17 @@ final class LastingLinkFault {
         }
     }
 
-    private void checkPromptService(int follower, long until) {
+    private long fullEpochs() {
+        return simulation.coverage().count(Mark.HANDED_OVER_TO_ITSELF);
+    }
+
+    private void checkPromptService(int follower, long fullEpochsBefore, long until) {
         SimProcess process = simulation.process(follower);
         if (process == null) {
             return;
         }
         SimRequest request = simulation.load().submit(process, STABLE_SECONDS * SECOND);
-        if (pass(CUT_SECONDS, until) && !request.isApplied()) {
+        if (pass(CUT_SECONDS, until) && !request.isApplied() && fullEpochs() == fullEpochsBefore) {
             throw broken(
                     "peer " + follower + " has not applied " + request + " within " + CUT_SECONDS + " s of the cut");
         }
