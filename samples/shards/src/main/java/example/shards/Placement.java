@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -23,8 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param voters the catalog's voters
  * @param peers the list for a shard's node. It has the addresses that the voters have announced to the catalog
+ * @param listed this process's own peer list
  */
-record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers) {
+record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers, List<PeerAddress> listed) {
     private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
 
     static Placement of(ZabNode catalog, List<PeerAddress> listed) {
@@ -39,7 +41,7 @@ record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers)
                 addresses.putIfAbsent(address.peer(), address); // It may become a voter together with this process.
             }
         }
-        return new Placement(self, voters, List.copyOf(addresses.values()));
+        return new Placement(self, voters, List.copyOf(addresses.values()), listed);
     }
 
     /** Lets this process found a shard only if it is a voter and knows all others, so that each shard forms once. */
@@ -65,7 +67,7 @@ record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers)
             if (isHome(number) && fit && status.role() == Role.FOLLOWING) {
                 node.moveLeadership(self);
             }
-        } else if (status.role() == Role.LEADING) {
+        } else if (requestsChange(members.voters(), status.leader())) {
             // Each start takes a shard's list from the catalog, so no setting can be outdated.
             VoterChange change = change(members.voters(), voters).settingsUpdated();
             node.admin().change(change, Duration.ofSeconds(4)).exceptionally(e -> {
@@ -73,6 +75,17 @@ record Placement(PeerId self, SortedSet<PeerId> voters, List<PeerAddress> peers)
                 return null;
             });
         }
+    }
+
+    /**
+     * A shard keeps a voter that this process still lists, because the catalog may have yet to add it. A process that
+     * is being removed still lists itself, so the others request the change if it leads.
+     */
+    boolean requestsChange(Set<PeerId> shardVoters, PeerId leader) {
+        return (self.equals(leader) || (leader != null && !voters.contains(leader)))
+                && listed.stream()
+                        .map(PeerAddress::peer)
+                        .noneMatch(id -> shardVoters.contains(id) && !voters.contains(id));
     }
 
     static VoterChange change(Collection<PeerId> from, Collection<PeerId> to) {
