@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import io.zab.PeerId;
 import io.zab.message.Message;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.RoundRunner;
 import java.util.List;
@@ -42,6 +43,15 @@ final class MessageInputs {
             rounds.deliverProgress(input);
         } else {
             rounds.deliverHere(input);
+        }
+    }
+
+    /** Queues the input that handles a note. Each node repeats its payload request every second, so that is like a ping. */
+    void deliver(PeerId from, Note note, Input input) {
+        if (note instanceof Note.PayloadRequest && dialOnly.contains(from)) {
+            rounds.deliverProgress(input);
+        } else {
+            rounds.deliver(input);
         }
     }
 

@@ -6,6 +6,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.concurrent.BlockedCalls;
 import io.zab.message.Message;
+import io.zab.protocol.control.Note;
 import io.zab.runtime.support.Input;
 import io.zab.runtime.support.Mailbox;
 import io.zab.runtime.support.NodeLog;
@@ -63,11 +64,12 @@ class MessageInputsTest {
     void dialOnlyPeersPingsAndHeartbeatRepliesJoinTheNextRound() {
         inputs.deliver(OBSERVER, 1, List.of(PING));
         inputs.deliver(OBSERVER, 1, List.of(REPLY, PING));
+        inputs.deliver(OBSERVER, new Note.PayloadRequest(1 << 20), peer -> {});
         assertThat(taken).isEmpty();
 
         inputs.deliver(PeerId.of(2), 2, List.of(ACK));
 
-        assertThat(taken).containsExactly(3);
+        assertThat(taken).containsExactly(4);
     }
 
     @Test
