@@ -63,6 +63,7 @@ class DocumentsTest {
             "JvmStatic",
             "UseSerialGC",
             "AlwaysPreTouch",
+            "TieredStopAtLevel",
             "AllIsAnswered",
             "AllIsApplied",
             "NoPeerIsLockedOut",
