@@ -44,6 +44,12 @@ final class Status {
             return;
         }
         NodeStatus status = node.status();
+        if (!status.bootstrapped() && !name.equals(Groups.CATALOG)) {
+            // The node's own reason advises edits of its peer list, which the catalog provides here.
+            lines.add(name + ": not ready: this process has not joined it yet. " + absent(status));
+            ready = false;
+            return;
+        }
         NodeHealth health = node.health();
         Set<PeerId> voters = node.admin().members().voters();
         lines.add(name + ": leader " + (status.leader() == null ? "none" : status.leader()) + ", voters " + voters
@@ -64,10 +70,14 @@ final class Status {
         if (status == null) {
             return "This process cannot open it; see its log";
         }
+        return absent(status) + status.notReadyReason();
+    }
+
+    private static String absent(NodeStatus status) {
         List<PeerId> absent = status.peers().stream()
                 .filter(peer -> !peer.connected())
                 .map(NodeStatus.Peer::id)
                 .toList();
-        return (absent.isEmpty() ? "" : "It waits for process " + absent + ". ") + status.notReadyReason();
+        return absent.isEmpty() ? "" : "It waits for process " + absent + ". ";
     }
 }

@@ -26,6 +26,7 @@ class PeerCallsTest {
             entry("groupVacancies", "It lets proposals wait for a round, but each simulated input starts one."),
             entry("awaitsReadIndex", "It lets reads wait for a round, but each simulated input starts one."),
             entry("isWaitingForApply", "It lets progress wait for a round, but each simulated input starts one."),
+            entry("mayDelayAppends", "It only slows the log, and the simulated disks are slow at random."),
             entry("transferNanosMax", "It only computes a deadline for Control, which has runs of its own."),
             entry("announce", "It only repeats a notification, for the status of the other followers."),
             entry("storedByOthers", "It is a query that leaves the peer unchanged."),
