@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Conformance tests for establishing and refusing links. */
@@ -76,10 +77,12 @@ abstract class LinkConformance extends TransportFixture {
         TestPeer one = open(1);
         TestPeer two = open(2, foreign);
 
+        // A port that several clusters share cannot know which of them was meant, so it names only the caller's.
+        Pattern refusal = Pattern.compile("other|no node of cluster");
         String reason = String.valueOf(one.next(
                         LinkEvent.Unreachable.class,
-                        event ->
-                                event.peer() == 2 && String.valueOf(event.why()).contains("other"))
+                        event -> event.peer() == 2
+                                && refusal.matcher(String.valueOf(event.why())).find())
                 .why());
         assertTrue(reason.contains("test"), reason);
         assertFalse(one.linked(2));
