@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * its link goes down, its follower opens a new one, or the leader steps down.
  *
  * <p>Most rounds visit only the {@link #active} sessions, so that their cost does not grow with the observers (rule O7).
- * Invariant: any other session is dial-only, has no request waiting, and has nothing to be sent until the log or the commit
+ * Invariant: any other session is <em>at rest</em>. It is dial-only, has no request waiting, and has nothing to be sent until the log or the commit
  * point grows.
  */
 final class Followers {

@@ -227,8 +227,12 @@ public final class Peer {
         }
     }
 
-    /** Returns whether this peer asks for that. One with a database stores a batch first, which should overlap the commit. */
+    /**
+     * Returns whether this peer asks its leader to send each batch only with its commit point (rule O7). An observer with a
+     * database and a data directory does not, because it must fsync a batch before it applies it.
+     */
     public boolean wantsCommittedBatches() {
+        // Only a stateless observer stops if it is orphaned, and it never fsyncs.
         return context.driver.sparesObserverTraffic()
                 && !context.settings.listens()
                 && (context.driver.database() == null || context.driver.stopsIfOrphaned());
