@@ -75,7 +75,7 @@
       <plugin>
         <!-- The default version of Maven 3.8 silently skips JUnit Jupiter tests. -->
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
       </plugin>
     </plugins>
   </build>

@@ -51,7 +51,7 @@
       <plugin>
         <!-- Maven 3.8's default version skips JUnit Jupiter tests, and reports success. -->
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
