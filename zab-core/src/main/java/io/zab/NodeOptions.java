@@ -52,7 +52,8 @@ final class NodeOptions {
     @Nullable
     Boolean holdUpgrades;
 
-    boolean transferOnPoorLinks = true;
+    @Nullable
+    Boolean transferOnPoorLinks;
 
     @Nullable
     String clusterId;

@@ -17,6 +17,12 @@ public interface DriverControl {
     /** Makes the node stop if it cannot capture a state on the heap, so that a test notices the mistake. */
     void stopIfSnapshotThrows();
 
+    /**
+     * Makes the node treat a cut like any other poor link, unless the application has asked for transfers on poor links. A test
+     * that cuts a link for a few seconds usually wants a follower to fall behind, and the leader to stay.
+     */
+    default void gradeCutsSlowlyByDefault() {}
+
     /** Stops the node after its current round of inputs, without finishing requests or transferring leadership. */
     void halt();
 

@@ -609,6 +609,11 @@ public final class Peer {
         return Replicas.blocked(context);
     }
 
+    /** Makes a cut link count as poor only after as many bad periods as any other link (rule L13). */
+    public void gradeCutsSlowly() {
+        context.linkQuality.gradeCutsSlowly();
+    }
+
     /** Returns the voters to which this peer's link is poor (rule L13). */
     public SortedSet<PeerId> poorLinks() {
         return context.linkQuality.poor();

@@ -67,6 +67,21 @@ class CutFollowerTest {
     }
 
     @Test
+    void leaderThatGradesCutsSlowlyGivesWayAsForAnyPoorLink() {
+        LinkLab lab = lab(3);
+        int follower = lab.others().get(0);
+        List.of(1, 2, 3).forEach(id -> lab.cluster.node(id).peer.gradeCutsSlowly());
+
+        lab.drop(between(lab.first, follower));
+        lab.run(7);
+        assertThat(lab.poorLinksOf(lab.first)).isEmpty();
+        assertThat(lab.transfers()).isZero();
+
+        lab.run(3);
+        assertThat(lab.leader()).isEqualTo(6 - lab.first - follower);
+    }
+
+    @Test
     void leaderOnlyNamesTheCutIfTheTransferIsTurnedOff() {
         LinkLab lab = new LinkLab(3, 1, LinkPolicy.ALLOW_TIME, id -> true);
         int follower = lab.others().get(0);

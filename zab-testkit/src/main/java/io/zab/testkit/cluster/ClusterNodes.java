@@ -124,7 +124,6 @@ final class ClusterNodes<T extends @Nullable Object> {
                 .cluster(name)
                 .storage(roster.storage(id))
                 .timeouts(TIMEOUTS)
-                .transferOnPoorLinks(false) // A test that cuts a link usually wants a follower to fall behind.
                 .proposeTimeout(ClusterWaits.WAIT);
         if (restored != null) {
             builder.diskReserve(0); // The temporary directory may be on a small disk.
@@ -136,6 +135,7 @@ final class ClusterNodes<T extends @Nullable Object> {
         ZabNode node = builder.transport(transport).start();
         ((DriverControl) node).observeTransactions(transactions::add);
         ((DriverControl) node).stopIfSnapshotThrows();
+        ((DriverControl) node).gradeCutsSlowlyByDefault();
         nodes.put(id, new Incarnation<>(builder, node, transport, value));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.DeadlinePassedException;
 import io.zab.NodeStatus;
 import io.zab.Reason;
 import io.zab.Role;
@@ -198,28 +197,30 @@ class TestClusterTest {
     }
 
     @Test
-    void followerThatIsCutFromTheLeaderStaysOutByDefault() {
+    void followerThatIsCutFromTheLeaderStaysOutForSecondsAndThenServesAgain() {
         try (TestCluster<Sum> cluster = TestCluster.start(3, Sum::addTo)) {
-            assertThat(readBehindACut(cluster, Duration.ofSeconds(6)))
-                    .failsWithin(Duration.ofMinutes(1))
-                    .withThrowableThat()
-                    .withCauseInstanceOf(DeadlinePassedException.class);
+            cluster.awaitConverged();
+            long began = System.nanoTime();
+
+            assertThat(readBehindACut(cluster).join()).isZero();
+
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(6));
         }
     }
 
     @Test
-    void followerThatIsCutFromTheLeaderServesAgainIfTheSetupAllowsTheTransfer() {
+    void followerThatIsCutFromTheLeaderServesAgainIfTheSetupAsksForTheTransfer() {
         try (TestCluster<Sum> cluster = TestCluster.start(3, builder -> Sum.addTo(builder.transferOnPoorLinks(true)))) {
-            assertThat(readBehindACut(cluster, Duration.ofMinutes(1)).join()).isZero();
+            assertThat(readBehindACut(cluster).join()).isZero();
         }
     }
 
-    private static CompletableFuture<Long> readBehindACut(TestCluster<Sum> cluster, Duration deadline) {
+    private static CompletableFuture<Long> readBehindACut(TestCluster<Sum> cluster) {
         cluster.awaitConverged();
         int leader = cluster.awaitLeader();
         int follower = cluster.others(leader).get(0);
         cluster.cutOneWay(leader, follower);
-        return cluster.get(follower).mount().read(sum -> sum.total, deadline);
+        return cluster.get(follower).mount().read(sum -> sum.total, Duration.ofMinutes(1));
     }
 
     @Test
