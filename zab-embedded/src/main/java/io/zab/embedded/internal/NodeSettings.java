@@ -263,7 +263,9 @@ public final class NodeSettings {
             builder.holdUpgrades(values.flag(Key.HOLD_UPGRADES, false));
         }
         values.integer(Key.PRIORITY).ifPresent(builder::priority);
-        builder.transferOnPoorLinks(values.flag(Key.TRANSFER_ON_POOR_LINKS, true));
+        if (values.has(Key.TRANSFER_ON_POOR_LINKS)) {
+            builder.transferOnPoorLinks(values.flag(Key.TRANSFER_ON_POOR_LINKS, true));
+        }
         values.duration(Key.PROPOSE_TIMEOUT).ifPresent(builder::proposeTimeout);
         if (values.has(Key.HEARTBEAT) || values.has(Key.FOLLOWER_TIMEOUT) || values.has(Key.LEADER_TIMEOUT)) {
             Timeouts defaults = Timeouts.defaults();
