@@ -21,7 +21,10 @@ final class AcknowledgesInTime extends PeerInvariant {
     private record Received(Zxid end, long messages, long bytes) {}
 
     private final ArrayDeque<Received> unacknowledged = new ArrayDeque<>();
-    private long session;
+
+    /** The reply that began the current session, or null before it. Two peers may choose the same number for a session. */
+    private Message.@Nullable AckEpoch session;
+
     private long messages;
     private long bytes;
     private Zxid atLastHeartbeat = Zxid.NONE;
@@ -38,8 +41,10 @@ final class AcknowledgesInTime extends PeerInvariant {
 
     @Override
     void onSend(Link to, Message message) {
-        if (message instanceof Message.FollowerInfo info) {
-            session = info.session();
+        if (message instanceof Message.FollowerInfo) {
+            session = null;
+        } else if (message instanceof Message.AckEpoch reply) {
+            session = reply;
         } else if (message instanceof Message.Ack ack) {
             unacknowledged.removeIf(batch -> !batch.end.isAfter(ack.durable()));
         }
@@ -50,9 +55,9 @@ final class AcknowledgesInTime extends PeerInvariant {
         if (state.period.role != Role.FOLLOWING || !from.peer.equals(state.period.leader)) {
             return;
         }
-        if (message instanceof Message.Heartbeat heartbeat && heartbeat.session() == session) {
+        if (message instanceof Message.Heartbeat heartbeat && isCurrent(heartbeat)) {
             atLastHeartbeat = unacknowledged.isEmpty() ? Zxid.NONE : unacknowledged.getLast().end;
-        } else if (message instanceof Message.Records records && records.session() == session) {
+        } else if (message instanceof Message.Records records && isCurrent(records)) {
             Batch batch = records.batch();
             if (batch != null) {
                 unacknowledged.add(new Received(batch.last(), messages, bytes));
@@ -60,6 +65,10 @@ final class AcknowledgesInTime extends PeerInvariant {
             }
             messages++;
         }
+    }
+
+    private boolean isCurrent(Message.InSession message) {
+        return session != null && message.session() == session.session() && message.epoch() == session.epoch();
     }
 
     @Override
