@@ -164,8 +164,11 @@ public final class ZabNodeBuilder {
 
     /**
      * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
-     * The voters must run with {@link #dynamicMembership()}. The leader admits as many observers as fit into its
-     * {@link #memoryBudget}, and at most 128.
+     * The voters must run with {@link #preferDynamicMembership()} or {@link #dynamicMembership()}. The leader admits as
+     * many observers as fit into its {@link #memoryBudget}, and at most 128.
+     *
+     * <p>An observer needs a place for its files. Set {@link #scratchDir} to keep nothing between starts, or
+     * {@link #dataDir} so that a restart copies only what the observer has missed.
      *
      * <p>An observer opens no port and is not in {@code peers(...)}. Without {@link #id}, it chooses an id from 32768 to
      * 65535 at random and keeps it in its data directory, so all instances of a service can use the same settings. A
@@ -347,9 +350,8 @@ public final class ZabNodeBuilder {
      * Sets the maximum payload size. By default, a node takes its cluster's limit.
      *
      * <p>A new cluster gets the highest limit that a founder sets, or 1 MiB. To raise it, restart the voters one by one
-     * with a higher value. It rises to the lowest of their values once all are connected, and no connected node runs
-     * 0.3.0 or earlier. Such a node cannot return afterwards until it is upgraded. Observers need no setting, but enough
-     * {@linkplain #memoryBudget memory}.
+     * with a higher value. It rises to the lowest of their values once all are connected. Observers need no setting,
+     * but enough {@linkplain #memoryBudget memory}.
      *
      * <p>The cluster's limit never falls. A lower value here limits only this node's own proposals.
      * {@link ZabNode#payloadBytesMax} returns the limit in effect.

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,13 @@ class ReadmeTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
+    }
+
+    private static Optional<String> nextTotal(Process node) {
+        return node.inputReader()
+                .lines()
+                .filter(line -> line.startsWith("total "))
+                .findFirst();
     }
 
     @Test
@@ -92,7 +100,7 @@ class ReadmeTest {
     }
 
     @Test
-    void visitsCountsOnThreeProcesses(@TempDir Path directory) throws Exception {
+    void visitsCountsOnThreeVotersAndAnObserver(@TempDir Path directory) throws Exception {
         List<Integer> ports = FreePorts.find(3);
         String peers = "1=localhost:" + ports.get(0) + ",2=localhost:" + ports.get(1) + ",3=localhost:" + ports.get(2);
         List<Process> nodes = new ArrayList<>();
@@ -103,12 +111,12 @@ class ReadmeTest {
             for (int i = 0; i < 3; i++) {
                 Process node = nodes.get(i);
                 node.outputWriter().append('\n').flush();
-                assertThat(node.inputReader()
-                                .lines()
-                                .filter(line -> line.startsWith("total "))
-                                .findFirst())
-                        .contains("total " + (i + 1));
+                assertThat(nextTotal(node)).contains("total " + (i + 1));
             }
+
+            Process observer = start(VisitsObserver.class, directory, peers);
+            nodes.add(observer);
+            assertThat(nextTotal(observer)).contains("total 4");
         } finally {
             for (Process node : nodes) {
                 node.destroyForcibly().waitFor();
