@@ -23,7 +23,12 @@ class FreshSnapshotsTest {
             3,
             OnePeer.formed(3, 3, OnePeer.promise(1, 3), "1:5"),
             1,
-            new DriverSettings(false, () -> COMING, () -> 0, null, false));
+            new DriverSettings(
+                    /* groupsCommits= */ false,
+                    () -> COMING,
+                    () -> 0,
+                    /* database= */ null,
+                    /* stopsIfOrphaned= */ false));
 
     private void joinAndWait() {
         leader.withEmptyReads().established(OnePeer.range("1:5"), 1);

@@ -213,7 +213,12 @@ class GroupCommitTest {
                 3,
                 formed(3, 3, promise(1, 3), "1:5"),
                 1,
-                new DriverSettings(true, () -> Zxid.NONE, () -> 0, null, false));
+                new DriverSettings(
+                        /* groupsCommits= */ true,
+                        () -> Zxid.NONE,
+                        () -> 0,
+                        /* database= */ null,
+                        /* stopsIfOrphaned= */ false));
         leader.established(range("1:5"), 1, 2).answer(LeadingTest.log());
         acknowledge(leader.appliedUpTo("2:0", null).round(1)).round(1);
         return leader.appliedUpTo("2:1", new PeerEntry(PeerId.of(3), Zxid.of(2, 1), OnePeer.boot(3), 0));

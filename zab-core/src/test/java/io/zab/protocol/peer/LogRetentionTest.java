@@ -24,11 +24,11 @@ class LogRetentionTest {
             OnePeer.formed(1, 3, OnePeer.promise(1, 2), "1:50"),
             1,
             new DriverSettings(
-                    false,
+                    /* groupsCommits= */ false,
                     () -> Zxid.NONE,
                     () -> 0,
                     new DriverSettings.Database(LOG_BYTES, () -> this.databaseBytes),
-                    false));
+                    /* stopsIfOrphaned= */ false));
     private long databaseBytes = LOG_BYTES - 1;
 
     @BeforeEach

@@ -27,7 +27,12 @@ class OrphanCheckTest {
                 3,
                 OnePeer.formed(9, 3, OnePeer.promise(1, 3), "1:5"),
                 2,
-                new DriverSettings(false, () -> Zxid.NONE, () -> 0, null, stateless));
+                new DriverSettings(
+                        /* groupsCommits= */ false,
+                        () -> Zxid.NONE,
+                        () -> 0,
+                        /* database= */ null,
+                        /* stopsIfOrphaned= */ stateless));
     }
 
     @ParameterizedTest

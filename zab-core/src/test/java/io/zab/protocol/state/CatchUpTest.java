@@ -31,7 +31,12 @@ class CatchUpTest {
                 3,
                 formed(3, 3, promise(ends.length, 3), ends),
                 1,
-                new DriverSettings(false, () -> Zxid.NONE, () -> recordNanos, null, false));
+                new DriverSettings(
+                        /* groupsCommits= */ false,
+                        () -> Zxid.NONE,
+                        () -> recordNanos,
+                        /* database= */ null,
+                        /* stopsIfOrphaned= */ false));
     }
 
     private int announcedPriority() {

@@ -51,7 +51,7 @@ final class ProcessState {
     LongSupplier recordNanos = () -> 0;
 
     /** How long one step of a leadership transfer may take, also on the worst link. */
-    Duration transferStepMax;
+    final Duration transferStepMax;
 
     /** On a leader, the session whose {@code AckEpoch} is being processed, or null. */
     @Nullable
@@ -60,7 +60,7 @@ final class ProcessState {
     ProcessState(PeerSettings settings, Recovered found) {
         this.settings = settings;
         this.timings = settings.timings();
-        this.transferStepMax = timings.handOver();
+        this.transferStepMax = timings.handOver().multipliedBy(8);
         this.self = settings.self();
         this.storage = found.storage();
         this.log = new SubmittedLog(found);

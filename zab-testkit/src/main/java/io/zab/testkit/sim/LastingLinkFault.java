@@ -93,7 +93,7 @@ final class LastingLinkFault {
             return;
         }
         int first = leader().id();
-        int before = simulation.linkTransfers();
+        long before = simulation.linkTransfers();
         simulation.note(0, "FAULT", "lasting " + kind + " " + scope + ", leader " + first, scope.ordinal());
         int cutFrom = inject(first);
         boolean follows = scope == Scope.FOLLOWS_THE_LEADERSHIP;
@@ -109,7 +109,7 @@ final class LastingLinkFault {
         } else {
             pass(STABLE_SECONDS, until);
         }
-        int transfers = simulation.linkTransfers() - before;
+        long transfers = simulation.linkTransfers() - before;
         int most = !scope.mayTransfer ? 0 : follows ? 2 * options.peers : 2;
         if (transfers > most) {
             throw broken(

@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
+import io.zab.protocol.Mark;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelPeer;
@@ -55,7 +56,6 @@ public final class Simulation implements Environment {
     private long lastHash;
     private final long[][] messages;
     private @Nullable HealTime healTime;
-    private int linkTransfers;
     private int lastToGiveWay;
     private boolean hasTransferred;
 
@@ -298,8 +298,8 @@ public final class Simulation implements Environment {
     }
 
     /** Returns how often a leader has given way because of its links (rule L13). */
-    int linkTransfers() {
-        return linkTransfers;
+    long linkTransfers() {
+        return coverage.count(Mark.HANDED_OVER_FOR_POOR_LINKS);
     }
 
     /** Returns the last such leader, or 0. */
@@ -442,6 +442,9 @@ public final class Simulation implements Environment {
     @Override
     public void mark(int peer, Enum<?> mark) {
         coverage.hit(mark);
+        if (mark == Mark.HANDED_OVER_FOR_POOR_LINKS) {
+            lastToGiveWay = peer;
+        }
         note(peer, "mark", mark, mark.ordinal());
         faults.atMark(peer, mark);
     }
@@ -465,10 +468,6 @@ public final class Simulation implements Environment {
     public void step(SimProcess process, FailoverStep.Kind kind, String detail) {
         if (kind == FailoverStep.Kind.HANDED_OVER) {
             hasTransferred = true;
-            if (detail.contains("poor links")) {
-                linkTransfers++;
-                lastToGiveWay = process.id();
-            }
         }
         faults.atStep(process, kind);
         load.atStep(kind);

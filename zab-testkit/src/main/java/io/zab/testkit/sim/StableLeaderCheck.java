@@ -17,7 +17,7 @@ final class StableLeaderCheck {
     private final int leader;
     private final long epoch;
     private final long permittedChanges;
-    private final int linkTransfers;
+    private final long linkTransfers;
     private final boolean mayGiveWay;
 
     /** Starts observing now. */

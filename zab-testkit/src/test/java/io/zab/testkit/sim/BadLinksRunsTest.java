@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.protocol.Mark;
 import io.zab.testkit.Simulate;
 import io.zab.testkit.TestSize;
 import io.zab.testkit.run.Failure;
@@ -9,14 +10,13 @@ import io.zab.testkit.run.Plan;
 import io.zab.testkit.run.Worlds;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests runs that end with a {@link LastingLinkFault}. */
 class BadLinksRunsTest {
-    private final AtomicInteger runsWithATransfer = new AtomicInteger();
+    private final Coverage coverage = new Coverage();
 
     private List<String> failures(long first, long last) {
         return LongStream.rangeClosed(first, last)
@@ -25,7 +25,7 @@ class BadLinksRunsTest {
                     Plan plan = Plan.of(seed);
                     Simulation simulation = Worlds.BAD_LINKS.make(plan, null, 1);
                     Failure failure = Failure.of(simulation, plan);
-                    runsWithATransfer.addAndGet(simulation.linkTransfers() > 0 ? 1 : 0);
+                    coverage.add(simulation.coverage());
                     return failure;
                 })
                 .filter(Objects::nonNull)
@@ -36,7 +36,7 @@ class BadLinksRunsTest {
     @Test
     void aFewRunsMoveTheLeadershipAndKeepAllInvariants() {
         assertThat(failures(1, 4)).isEmpty();
-        assertThat(runsWithATransfer).hasPositiveValue();
+        assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isPositive();
     }
 
     @Test
@@ -45,6 +45,6 @@ class BadLinksRunsTest {
         int seeds = TestSize.of(150, 2000);
 
         assertThat(failures(1, seeds)).isEmpty();
-        assertThat(runsWithATransfer).hasValueGreaterThan(seeds / 2);
+        assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isGreaterThan(seeds / 2);
     }
 }
