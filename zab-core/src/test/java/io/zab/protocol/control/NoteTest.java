@@ -60,6 +60,7 @@ class NoteTest {
         assertBytes(new Note.ListEdit(false), "20 00");
         assertBytes(new Note.Abilities(Note.Abilities.FAILURES), "2f 00000001");
         assertBytes(new Note.Abilities(Note.Abilities.TIMED_PINGS), "2f 00000002");
+        assertBytes(new Note.Abilities(Note.Abilities.COMMITTED_BATCHES), "2f 00000004");
         assertBytes(
                 new Note.FailureQuestion(List.of(new Zxid(5), new Zxid(7))), "34 0000000000000005 0000000000000007");
         assertBytes(new Note.FailureAnswer(new Zxid(7), Note.FailureAnswer.Finding.REJECTED), "35 0000000000000007 00");

@@ -61,6 +61,7 @@ class ClientUpgradeTest extends ProcessUpgrade {
 
     @ParameterizedTest
     @CsvSource({
+        "0.13.0, VERSION_6",
         "0.12.0, VERSION_6",
         "0.11.0, VERSION_6",
         "0.10.0, VERSION_6",

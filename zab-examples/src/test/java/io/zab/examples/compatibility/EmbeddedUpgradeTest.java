@@ -53,6 +53,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
 
     @ParameterizedTest
     @CsvSource({
+        "0.13.0, VERSION_6",
         "0.12.0, VERSION_6",
         "0.11.0, VERSION_6",
         "0.10.0, VERSION_6",

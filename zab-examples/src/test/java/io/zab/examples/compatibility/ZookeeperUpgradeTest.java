@@ -74,6 +74,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
 
     @ParameterizedTest
     @CsvSource({
+        "0.13.0, zk_tree_bytes",
         "0.12.0, zk_tree_bytes",
         "0.11.0, zk_tree_bytes",
         "0.10.0, zk_tree_bytes",

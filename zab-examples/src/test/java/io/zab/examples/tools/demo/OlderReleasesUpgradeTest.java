@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
 class OlderReleasesUpgradeTest {
     static final List<String> VERSIONS = List.of(
-            "0.12.0", "0.11.0", "0.10.0", "0.9.0", "0.8.0", "0.7.0", "0.6.0", "0.5.0", "0.4.0", "0.3.0", "0.2.0");
+            "0.13.0", "0.12.0", "0.11.0", "0.10.0", "0.9.0", "0.8.0", "0.7.0", "0.6.0", "0.5.0", "0.4.0", "0.3.0",
+            "0.2.0");
 
     private static String first;
 
