@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A pause between two writes ends the delaying, and so does a request of the follower. To the protocol, a delayed
  * message looks like a slow network: messages keep their order, and only one that the next includes is dropped.
  *
- * <p>Confined to the protocol thread, except for {@link #limitWait}.
+ * <p>Confined to the protocol thread.
  */
 final class CommitDelay {
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -54,8 +54,8 @@ final class CommitDelay {
     private final Sender sender;
     private final Map<PeerId, Stream> streams = new HashMap<>();
     private long now;
-    private volatile long sleepNanosMax = NO_LIMIT;
-    private volatile boolean sleepsShort;
+    private long sleepNanosMax = NO_LIMIT;
+    private boolean sleepsShort;
 
     CommitDelay(Sender sender) {
         this.sender = sender;
@@ -160,8 +160,7 @@ final class CommitDelay {
 
     /** Returns how long the protocol thread may sleep. Nothing is held back until it has agreed to a short sleep. */
     long limitWait(long nanos) {
-        long limit = sleepNanosMax;
-        sleepsShort = limit != NO_LIMIT;
-        return Math.min(nanos, limit);
+        sleepsShort = sleepNanosMax != NO_LIMIT;
+        return Math.min(nanos, sleepNanosMax);
     }
 }

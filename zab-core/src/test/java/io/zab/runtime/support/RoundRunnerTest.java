@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.concurrent.BlockedCalls;
+import io.zab.concurrent.Wakeups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,12 +23,20 @@ class RoundRunnerTest {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop = new StopSignal(mailbox, "test", new NodeLog("test", PeerId.of(1)));
     private final RoundRunner rounds = new RoundRunner(mailbox, stop, new BlockedCalls());
-    private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, nanos -> nanos));
+    private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, this::limitWait));
     private final CountDownLatch timerRound = new CountDownLatch(1);
     private volatile long sleepNanos = TimeUnit.HOURS.toNanos(1);
     private volatile boolean waitsForApply;
+    private volatile Runnable beforeInputs = () -> {};
+    private volatile Runnable beforeSleep = () -> {};
+
+    private long limitWait(long nanos) {
+        beforeSleep.run();
+        return nanos;
+    }
 
     private boolean round(List<Input> inputs) {
+        beforeInputs.run();
         inputs.forEach(input -> input.deliverTo(null));
         rounds.runAgainBy(System.nanoTime() + sleepNanos);
         if (inputs.isEmpty() && sleepNanos == 1) {
@@ -56,6 +65,7 @@ class RoundRunnerTest {
     }
 
     @AfterEach
+    @Timeout(10)
     void end() throws InterruptedException {
         stop.close();
         protocol.join();
@@ -199,6 +209,33 @@ class RoundRunnerTest {
         protocol.join();
         assertThat(stop.get().reason()).isEqualTo(Reason.INVARIANT_BROKEN);
         assertThat(ran).isNotDone();
+    }
+
+    @Test
+    void stopEndsTheSleepEvenIfAnotherThreadsRoundTakesItsInput() throws InterruptedException {
+        // The stop comes after the round's check for one and before its poll, and the protocol thread wakes after both.
+        beforeInputs = () -> {
+            Wakeups late = Wakeups.begin();
+            stop.close();
+            mailbox.poll();
+            late.release();
+        };
+        rounds.runHere();
+
+        protocol.join(TimeUnit.SECONDS.toMillis(10));
+        assertThat(protocol.isAlive()).isFalse();
+    }
+
+    /** Such a round could rely on a short sleep, and hold a commit point back during a long one. */
+    @Test
+    void noOtherThreadRunsARoundWhileTheProtocolThreadChoosesItsSleep() throws Exception {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliver(peer -> beforeSleep = () -> {
+            beforeSleep = () -> {};
+            CompletableFuture.runAsync(() -> rounds.deliverHere(recordThread(ran)))
+                    .join();
+        });
+        assertThat(ran.get()).isSameAs(protocol);
     }
 
     @Test
