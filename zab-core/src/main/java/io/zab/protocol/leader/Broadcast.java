@@ -51,6 +51,10 @@ final class Broadcast {
         return leaderTransfer;
     }
 
+    long uncommittedBytes() {
+        return batcher.uncommittedBytes();
+    }
+
     /** Starts the phase. A quorum holds the epoch record, and the bootstrap seal, if any, has been appended. */
     void begin() {
         Zxid epochRecord = Zxid.of(epoch, 0);

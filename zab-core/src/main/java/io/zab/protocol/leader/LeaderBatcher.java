@@ -48,6 +48,11 @@ final class LeaderBatcher {
         return context.history.last().counter() > limits.epochRecordsMax();
     }
 
+    /** The weight of the batches of requests that are not yet committed. */
+    long uncommittedBytes() {
+        return uncommittedBytes;
+    }
+
     /** Whether the queued requests wait for more in this round. On a quick disk, a forwarded one ends the wait for all. */
     boolean waitsForGroup() {
         delayedForwarded = 0;

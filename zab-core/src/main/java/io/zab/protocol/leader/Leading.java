@@ -401,7 +401,8 @@ public final class Leading extends PeerRole {
             broadcast.endOfInput();
         }
         if (discovery.epoch() != 0) {
-            replication.replicate(discovery.epoch(), established());
+            replication.replicate(
+                    discovery.epoch(), established(), broadcast == null ? 0 : broadcast.uncommittedBytes());
         }
         return Transition.STAY;
     }
