@@ -19,14 +19,17 @@ import io.zab.recipes.internal.format.command.Records;
 import io.zab.recipes.internal.format.command.SessionCommand;
 import io.zab.recipes.internal.node.RecipeNode;
 import io.zab.recipes.internal.process.Engine;
+import io.zab.recipes.internal.process.job.TaskStarter;
 import io.zab.recipes.internal.remote.Pipe;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,16 +74,29 @@ class ClientLimitsTest {
         assertThat(join(neighbour, "job", 19)).isEqualTo(true);
     }
 
+    /** Adds the runner's number to the list for each run. A task's thread must not touch the cluster, which has no locks. */
+    private TaskStarter withoutAThread(int number, List<Integer> runs) {
+        return new TaskStarter() {
+            @Override
+            public void launch(JobRun run, Consumer<Throwable> onEnd) {
+                runs.add(number);
+                cluster.node(2).dispatch(() -> onEnd.accept(null));
+            }
+
+            @Override
+            public void interrupt() {}
+        };
+    }
+
     @Test
     void newestRunnerRunsTheJobAfterABurstBeyondTheLimit() {
         cluster.await(client.zab.lock("lock").acquire());
         List<Integer> runs = new ArrayList<>();
         client.wire.up().held = true;
         for (int i = 1; i <= 20; i++) {
-            int number = i;
             client.zab
                     .job("job", Schedule.every(Duration.ofSeconds(1)), JobOptions.defaults())
-                    .run(run -> runs.add(number));
+                    .launchWith(withoutAThread(i, runs));
             cluster.run();
         }
         client.wire.up().held = false;
