@@ -4,6 +4,7 @@ import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.message.Message;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
 
     private @Nullable PeerId vote;
     private @Nullable PeerId successor;
+
+    /** Only a peer that has handed over may wait longer for its successor, as the links require. */
+    private boolean hasHandedOver;
 
     VotesOnlyForReachablePeers(ProcessState situation) {
         super(situation, "election");
@@ -28,6 +32,7 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
 
     @Override
     void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {
+        hasHandedOver |= kind == FailoverStep.Kind.HANDED_OVER;
         if (kind == FailoverStep.Kind.LOOKING) {
             successor = other;
         }
@@ -50,7 +55,8 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
                 || state.links.stream().noneMatch(link -> link.listens)) {
             return;
         }
-        boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, state.transferStepMax);
+        Duration wait = hasHandedOver ? state.transferStepMax : state.timings.handOver();
+        boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, wait);
         Link link = state.link(vote);
         boolean isCandidate = link != null && state.isTwoWay(link) && link.latest != null && link.latest.candidate();
         if (!awaited && !isCandidate) {
