@@ -13,7 +13,12 @@ import io.zab.testkit.sim.HealTimes;
 import io.zab.testkit.sim.Simulation;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +45,15 @@ public final class Simulate {
               --steps=N|FROM..TO   Events to run with faults enabled. Default: 4000. Given a range,
                                    each seed picks a value log-uniformly.
               --until=EVENT        Stop after this event.
+            Modes (a later one replaces an earlier one, but --bad-links combines with --membership or --on-disk):
               --default-timeouts   Use the production timeouts in every seed instead of one in eight.
               --beyond-budget      End each run with a loss of quorum, then restore the directories.
-              --on-disk            Let most nodes keep a database across restarts.
-              --bad-links          End each run of three or five voters with lossy, slow or cut links that stay so.
-              --membership         Also change the voters, replace observers and mix feature levels. --peers
+              --membership         Change the voters, replace observers and mix feature levels. --peers
                                    is then the initial number of voters.
-              --mishandled         Simulate operator errors with data directories instead. Single-threaded;
-                                   takes only the seed options, --failures and --trace.
+              --on-disk            Let most nodes keep a database across restarts. Every third seed changes the voters.
+              --bad-links          Start with three or five voters, and end with lossy, slow or cut links that stay so.
+              --mishandled         Simulate operator errors with data directories, instead of any other mode.
+                                   Single-threaded; takes only the seed options, --failures and --trace.
             Reducing a run:
               --shrink[=SECONDS]   Search for a smaller run with the same failure. Default: 50 seconds.
               --faults=ID,..|none  Inject only these faults, such as t3,p2.1.4.
@@ -64,6 +70,17 @@ public final class Simulate {
               -h, --help           Show this help.
             """;
 
+    /** Every valid combination of modes. */
+    private static final Map<Set<String>, Worlds> WORLDS = Map.of(
+            Set.of(), Worlds.OWN,
+            Set.of("--default-timeouts"), Worlds.DEFAULT_TIMEOUTS,
+            Set.of("--beyond-budget"), Worlds.BEYOND_BUDGET,
+            Set.of("--membership"), Worlds.MEMBERSHIP,
+            Set.of("--on-disk"), Worlds.ON_DISK,
+            Set.of("--bad-links"), Worlds.BAD_LINKS,
+            Set.of("--bad-links", "--membership"), Worlds.BAD_LINKS_WITH_MEMBERSHIP,
+            Set.of("--bad-links", "--on-disk"), Worlds.BAD_LINKS_ON_DISK);
+
     private static final int PEERS_MAX = 7;
     private static final long SHRINKING_SECONDS = 50;
 
@@ -71,8 +88,9 @@ public final class Simulate {
     private Plan plan = Plan.of(-1);
     private long to = -1;
     private double minutes;
-    private Worlds worlds = Worlds.OWN;
-    private String worldsOption = "";
+    /** The options that select the mode, without those that a later one has replaced. */
+    private final List<String> modes = new ArrayList<>();
+
     private boolean operatorErrors;
     private boolean trace;
     private boolean hashes;
@@ -121,6 +139,7 @@ public final class Simulate {
             to = 100;
         }
         if (operatorErrors) {
+            modes.forEach(mode -> reportReplaced("--mishandled", mode));
             return runOperatorErrors();
         }
         if (plan.seed() == to) {
@@ -147,11 +166,7 @@ public final class Simulate {
             case "--lines" -> lines = Integer.parseInt(value);
             case "--threads" -> threads = Integer.parseInt(value);
             case "--failures" -> failuresMax = Integer.parseInt(value);
-            case "--beyond-budget" -> choose(Worlds.BEYOND_BUDGET, name);
-            case "--default-timeouts" -> choose(Worlds.DEFAULT_TIMEOUTS, name);
-            case "--on-disk" -> choose(Worlds.ON_DISK, name);
-            case "--bad-links" -> choose(Worlds.BAD_LINKS, name);
-            case "--membership" -> choose(Worlds.MEMBERSHIP, name);
+            case "--beyond-budget", "--default-timeouts", "--on-disk", "--bad-links", "--membership" -> choose(name);
             case "--mishandled" -> operatorErrors = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;
@@ -177,9 +192,23 @@ public final class Simulate {
         }
     }
 
-    private void choose(Worlds other, String option) {
-        worlds = other;
-        worldsOption = " " + option;
+    private void choose(String mode) {
+        modes.remove(mode);
+        for (String earlier : List.copyOf(modes)) {
+            if (!WORLDS.containsKey(Set.of(earlier, mode))) {
+                modes.remove(earlier);
+                reportReplaced(mode, earlier);
+            }
+        }
+        modes.add(mode);
+    }
+
+    private void reportReplaced(String mode, String replaced) {
+        out.println(mode + " replaces " + replaced + ", because these modes exclude each other.");
+    }
+
+    private Worlds worlds() {
+        return Objects.requireNonNull(WORLDS.get(Set.copyOf(modes)));
     }
 
     private int runOperatorErrors() {
@@ -207,7 +236,7 @@ public final class Simulate {
     }
 
     private int runOne() {
-        Simulation simulation = worlds.make(plan, trace ? out : null, 1024);
+        Simulation simulation = worlds().make(plan, trace ? out : null, 1024);
         Failure failure = Failure.of(simulation, plan);
         if (failure != null) {
             report(failure, simulation, trace ? 0 : lines);
@@ -224,7 +253,7 @@ public final class Simulate {
 
     private void report(Failure failure, Simulation simulation, int count) {
         if (shrinking != null) {
-            out.print(Shrinker.shrink(worlds, failure, shrinking).told(worlds, this::replayHere));
+            out.print(Shrinker.shrink(worlds(), failure, shrinking).told(worlds(), this::replayHere));
         } else {
             out.print(simulation.trace(count) + failure.message() + " at event " + failure.events() + "\nreplay with: "
                     + replayHere(failure.exactly()) + "\n");
@@ -232,7 +261,7 @@ public final class Simulate {
     }
 
     private String replayHere(Plan one) {
-        return replay(one) + worldsOption;
+        return replay(one) + modes.stream().map(mode -> " " + mode).collect(Collectors.joining());
     }
 
     /**
@@ -261,7 +290,7 @@ public final class Simulate {
         HealTimes healTimes = new HealTimes();
         int[] reported = {0};
         @Nullable Duration atMost = minutes > 0 ? Duration.ofMillis((long) (minutes * 60_000)) : null;
-        Campaign campaign = new Campaign(worlds, plan, to, atMost, (one, simulation, failure) -> {
+        Campaign campaign = new Campaign(worlds(), plan, to, atMost, (one, simulation, failure) -> {
             if (hashes) {
                 out.printf("seed %d trace hash %016x%n", one.seed(), simulation.traceHash());
             }

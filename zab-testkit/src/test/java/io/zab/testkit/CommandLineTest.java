@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,5 +39,43 @@ class CommandLineTest {
 
         assertThat(bytes.toString(StandardCharsets.UTF_8).lines().findFirst().orElseThrow())
                 .contains(option, rule);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--membership --default-timeouts, --default-timeouts, --default-timeouts replaces --membership",
+        "--bad-links --beyond-budget, --beyond-budget, --beyond-budget replaces --bad-links",
+        "--membership --bad-links --on-disk, --bad-links --on-disk, --on-disk replaces --membership"
+    })
+    void simulateReportsAReplacedModeAndRunsWithoutIt(String given, String effective, String notice)
+            throws InterruptedException {
+        String expected = simulate(effective);
+
+        assertThat(simulate(given))
+                .startsWith(notice)
+                .hasLineCount((int) expected.lines().count() + 1)
+                .endsWith(expected);
+    }
+
+    @Test
+    void simulateReportsThatOperatorErrorsReplaceALaterMode() throws InterruptedException {
+        assertThat(simulate("--mishandled --on-disk")).startsWith("--mishandled replaces --on-disk");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--bad-links --membership, spares=",
+        "--membership --bad-links, spares=",
+        "--on-disk --bad-links --on-disk, with databases"
+    })
+    void simulateCombinesBadLinksWithVoterChangesOrDatabases(String modes, String feature) throws InterruptedException {
+        assertThat(simulate(modes)).contains("with bad links", feature).doesNotContain("replaces");
+    }
+
+    private String simulate(String modes) throws InterruptedException {
+        bytes.reset();
+        assertThat(new Simulate(out).run(("--seed=1 --until=100 " + modes).split(" ", -1)))
+                .isZero();
+        return bytes.toString(StandardCharsets.UTF_8);
     }
 }

@@ -45,9 +45,29 @@ public interface Worlds {
             trace,
             kept);
 
-    /** Like {@link #DEFAULT_TIMEOUTS}, but the peers act on poor links, and each run ends with a lasting fault of some. */
+    /** Like {@link #DEFAULT_TIMEOUTS}, but each run ends with a lasting fault of some links. */
     Worlds BAD_LINKS = (plan, trace, kept) -> new Simulation(
             Options.withBadLinks(plan.seed(), plan.peers(), plan.steps(), plan.reduction()),
+            Workload.REGISTERS,
+            trace,
+            kept);
+
+    /** Like {@link #BAD_LINKS}, but with the voter changes and observers of {@link #MEMBERSHIP}. */
+    Worlds BAD_LINKS_WITH_MEMBERSHIP = (plan, trace, kept) -> new Simulation(
+            Options.withBadLinks(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), /* membership= */ true),
+            Workload.REGISTERS,
+            trace,
+            kept);
+
+    /** Like {@link #BAD_LINKS}, but with the databases of {@link #ON_DISK}, and its voter changes in every third seed. */
+    Worlds BAD_LINKS_ON_DISK = (plan, trace, kept) -> new Simulation(
+            Options.withBadLinks(
+                            plan.seed(),
+                            plan.peers(),
+                            plan.steps(),
+                            plan.reduction(),
+                            /* membership= */ plan.seed() % 3 == 0)
+                    .withDatabases(),
             Workload.REGISTERS,
             trace,
             kept);

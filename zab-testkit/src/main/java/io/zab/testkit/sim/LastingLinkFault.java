@@ -1,5 +1,6 @@
 package io.zab.testkit.sim;
 
+import io.zab.PeerId;
 import io.zab.protocol.Mark;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
@@ -7,11 +8,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a healed cluster a fault of its links that does not end, and checks L13: the leadership moves to a voter with clean
  * links to all healthy nodes, these nodes serve again, and the number of transfers is bounded. A follower that is
  * cut from the leader must serve within two seconds.
+ *
+ * <p>In half of the runs with an operator, the voters change during the fault instead. L13 promises no transfer then, so the fault
+ * ends after a while, and the cluster must meet the {@link Liveness} goals again.
  */
 final class LastingLinkFault {
     /** Where the fault is. */
@@ -61,8 +66,11 @@ final class LastingLinkFault {
 
     private static final int STABLE_SECONDS = 15;
 
+    private static final int CHANGES_MAX = 8;
+
     private final Simulation simulation;
     private final Options options;
+    private final @Nullable Operator operator;
     private final QuorumView view;
     private final SplittableRandom random;
     private final Scope scope;
@@ -73,9 +81,10 @@ final class LastingLinkFault {
     /** The node whose links are all faulty, or 0. */
     private int unhealthy;
 
-    LastingLinkFault(Simulation simulation, Options options) {
+    LastingLinkFault(Simulation simulation, Options options, @Nullable Operator operator) {
         this.simulation = simulation;
         this.options = options;
+        this.operator = operator;
         view = new QuorumView(simulation, options, simulation.model(), HealthyQuorum.all(options.peers));
         random = Randoms.of(options.seed, "lasting link fault");
         scope = Scope.values()[random.nextBoolean() ? random.nextInt(2) : random.nextInt(Scope.values().length)];
@@ -95,13 +104,24 @@ final class LastingLinkFault {
         int first = leader().id();
         long before = simulation.linkTransfers();
         simulation.note(0, "FAULT", "lasting " + kind + " " + scope + ", leader " + first, scope.ordinal());
-        int cutFrom = inject(first);
+        List<Integer> voters = ids().filter(
+                        id -> simulation.model().voterSets().committed().contains(PeerId.of(id)))
+                .boxed()
+                .toList();
+        // Among fewer than three voters, none can have better links than the leader.
+        boolean tooFew = voters.size() < 3;
+        int cutFrom = inject(
+                first, tooFew ? ids().limit(options.layout.listening()).boxed().toList() : voters);
+        if (operator != null && (tooFew || random.nextBoolean())) {
+            changeVoters(operator, until);
+            return;
+        }
         boolean follows = scope == Scope.FOLLOWS_THE_LEADERSHIP;
         if (cutFrom != 0 && (kind == Kind.CUT || kind == Kind.CUT_ONE_WAY)) {
             checkPromptService(cutFrom, fullEpochs, until);
         }
         // Such trouble must have had the time to bring the leadership back to the first leader twice.
-        if (!pass(follows ? 2 * (options.peers * RECOVERY_SECONDS + COOL_DOWN_SECONDS) : RECOVERY_SECONDS, until)) {
+        if (!pass(follows ? 2 * (voters.size() * RECOVERY_SECONDS + COOL_DOWN_SECONDS) : RECOVERY_SECONDS, until)) {
             return;
         }
         if (scope.isOneLink() || (unhealthy != 0 && !follows)) {
@@ -110,17 +130,35 @@ final class LastingLinkFault {
             pass(STABLE_SECONDS, until);
         }
         long transfers = simulation.linkTransfers() - before;
-        int most = !scope.mayTransfer ? 0 : follows ? 2 * options.peers : 2;
+        int most = !scope.mayTransfer ? 0 : follows ? 2 * voters.size() : 2;
         if (transfers > most) {
             throw broken(
                     "the leadership was transferred " + transfers + " times, but at most " + most + " are allowed");
         }
     }
 
-    /** Returns the follower whose link to the leader is faulty, or 0. */
-    private int inject(int leader) {
-        List<Integer> followers =
-                new ArrayList<>(ids().filter(id -> id != leader).boxed().toList());
+    /** Requests changes at random times, so that some precede a transfer and others meet one in progress. Then it ends the fault. */
+    private void changeVoters(Operator operator, long until) {
+        long window = (random.nextBoolean() ? CUT_SECONDS : RECOVERY_SECONDS) * SECOND;
+        for (int i = random.nextInt(1, CHANGES_MAX + 1); i > 0; i--) {
+            simulation.after(random.nextLong(1, window), () -> operator.requestValidChange(view.leader()));
+        }
+        if (!pass(RECOVERY_SECONDS + STABLE_SECONDS, until)) {
+            return;
+        }
+        HealthyQuorum all = HealthyQuorum.all(options.peers);
+        simulation.note(0, "HEAL", all, all.hashCode());
+        forEachLink((a, b) -> {
+            simulation.network().degrade(a, b, LinkDefect.NONE);
+            simulation.network().heal(a, b);
+        });
+        new Liveness(simulation, options, simulation.model(), simulation.load(), all).check(until);
+    }
+
+    /** Impairs links of the leader or of other candidates. Returns the follower whose link to the leader is faulty, or 0. */
+    private int inject(int leader, List<Integer> candidates) {
+        List<Integer> followers = new ArrayList<>(candidates);
+        followers.remove(Integer.valueOf(leader));
         int follower = followers.remove(random.nextInt(followers.size()));
         switch (scope) {
             case LEADER_TO_ONE_FOLLOWER -> impair(leader, follower);

@@ -214,10 +214,7 @@ final class Operator {
         while (changes.successes() == before) {
             if (simulation.now() >= requestAt) {
                 requestAt = simulation.now() + options.timings.heartbeat().toNanos();
-                SimProcess leader = state.leader();
-                if (leader != null && model.voterSets().requests().isEmpty()) {
-                    changes.requestValid(leader, 4 * timeout);
-                }
+                requestValidChange(state.leader());
             }
             if (simulation.now() > end) {
                 throw new Violation(
@@ -231,6 +228,13 @@ final class Operator {
             }
         }
         return true;
+    }
+
+    /** Asks the leader, if there is one, for a change that a healthy cluster accepts. Does nothing while a request is open. */
+    void requestValidChange(@Nullable SimProcess leader) {
+        if (leader != null && model.voterSets().requests().isEmpty()) {
+            changes.requestValid(leader, 4 * options.timings.followerTimeout().toNanos());
+        }
     }
 
     /** Ends open requests, completes the upgrade and resolves id collisions, all of which may keep a peer out. */

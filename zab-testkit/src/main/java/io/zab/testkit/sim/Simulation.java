@@ -151,7 +151,7 @@ public final class Simulation implements Environment {
                 operator.served();
             }
             if (options.badLinks && healTime != null) {
-                new LastingLinkFault(this, options).run(until);
+                new LastingLinkFault(this, options, operator).run(until);
             }
         }
         if (areGuaranteesVoid()) {

@@ -8,6 +8,7 @@ import io.zab.testkit.TestSize;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Plan;
 import io.zab.testkit.run.Worlds;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -18,24 +19,24 @@ import org.junit.jupiter.api.Test;
 class BadLinksRunsTest {
     private final Coverage coverage = new Coverage();
 
-    private List<String> failures(long first, long last) {
-        return LongStream.rangeClosed(first, last)
+    private List<String> failures(Worlds worlds, String options, long seeds) {
+        return LongStream.rangeClosed(1, seeds)
                 .parallel()
                 .mapToObj(seed -> {
                     Plan plan = Plan.of(seed);
-                    Simulation simulation = Worlds.BAD_LINKS.make(plan, null, 1);
+                    Simulation simulation = worlds.make(plan, null, 1);
                     Failure failure = Failure.of(simulation, plan);
                     coverage.add(simulation.coverage());
                     return failure;
                 })
                 .filter(Objects::nonNull)
-                .map(failure -> failure.message() + "\n" + Simulate.replay(failure.exactly()) + " --bad-links")
+                .map(failure -> failure.message() + "\n" + Simulate.replay(failure.exactly()) + " " + options)
                 .toList();
     }
 
     @Test
     void aFewRunsMoveTheLeadershipAndKeepAllInvariants() {
-        assertThat(failures(1, 4)).isEmpty();
+        assertThat(failures(Worlds.BAD_LINKS, "--bad-links", 4)).isEmpty();
         assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isPositive();
     }
 
@@ -44,7 +45,32 @@ class BadLinksRunsTest {
     void mostRunsMoveTheLeadershipAndAllKeepTheInvariants() {
         int seeds = TestSize.of(150, 2000);
 
-        assertThat(failures(1, seeds)).isEmpty();
+        assertThat(failures(Worlds.BAD_LINKS, "--bad-links", seeds)).isEmpty();
         assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isGreaterThan(seeds / 2);
+    }
+
+    @Test
+    @Tag("long")
+    void leadersGiveWayInRunsWithVoterChangesAndObservers() {
+        int seeds = TestSize.of(30, 500);
+
+        assertThat(failures(Worlds.BAD_LINKS_WITH_MEMBERSHIP, "--bad-links --membership", seeds))
+                .isEmpty();
+        assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isGreaterThan(seeds / 4);
+        assertThat(coverage.count(MembershipEvent.LEADER_REMOVED)).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void leadersGiveWayInRunsWithDatabases() {
+        int seeds = TestSize.of(30, 500);
+
+        assertThat(failures(Worlds.BAD_LINKS_ON_DISK, "--bad-links --on-disk", seeds))
+                .isEmpty();
+        assertThat(coverage.runs(Mark.HANDED_OVER_FOR_POOR_LINKS)).isGreaterThan(seeds / 4);
+        assertThat(Arrays.stream(DatabaseEvent.values())
+                        .mapToLong(coverage::count)
+                        .sum())
+                .isPositive();
     }
 }

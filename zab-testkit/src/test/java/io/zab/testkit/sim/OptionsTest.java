@@ -56,6 +56,24 @@ class OptionsTest {
     }
 
     @Test
+    void someSeedsTurnTheTransferOnPoorLinksOffOrHaveUntimedPings() {
+        List<Options> all =
+                LongStream.rangeClosed(1, SEEDS).mapToObj(OptionsTest::options).toList();
+
+        assertThat(all).filteredOn(options -> !options.transfersOnPoorLinks).hasSizeBetween(SEEDS / 10, SEEDS / 6);
+        assertThat(all).filteredOn(options -> options.untimed != 0).hasSizeBetween(SEEDS / 10, SEEDS / 6);
+    }
+
+    @Test
+    void runWithBadLinksAlwaysTransfersAndTimesAllPings() {
+        for (long seed = 1; seed <= 100; seed++) {
+            Options options = Options.withBadLinks(seed, 0, 1, Reduction.NONE);
+            assertThat(options.transfersOnPoorLinks).isTrue();
+            assertThat(options.untimed).isZero();
+        }
+    }
+
+    @Test
     void toStringShowsSeedAndDerivedOptions() {
         assertThat(options(17).toString()).startsWith("seed=17 peers=").contains("faults every", "clocks within");
     }
