@@ -22,6 +22,7 @@ class PagesTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
     @Test
     void everyJavaExampleIsAnExcerptOfACompiledSource() {
@@ -63,14 +64,27 @@ class PagesTest {
         assertThat(broken).isEmpty();
     }
 
-    /** Derives anchors from headings as GitHub does. */
+    @Test
+    void readmeKeepsTheAnchorsOfAllReleases() {
+        String released = """
+                a-cluster-by-hand compatibility documentation embed-it examples find-the-protocol guarantees
+                guarantees-and-limits install limits modules performance replicate-your-own-state see-it-fail-over
+                status try-it use-the-recipes when-to-choose-zab where-next write-a-service zab
+                """;
+
+        assertThat(anchors(ROOT.resolve("README.md"))).contains(released.split("\\s+"));
+    }
+
+    /** Returns the explicit anchors, and those that GitHub derives from the headings. */
     private static List<String> anchors(Path page) {
-        return HEADING.matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
+        String text = CODE_BLOCK.matcher(read(page)).replaceAll("");
+        Stream<String> derived = HEADING.matcher(text)
                 .results()
                 .map(heading -> heading.group(1)
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("[^\\p{L}\\p{N} _-]", "")
-                        .replace(' ', '-'))
+                        .replace(' ', '-'));
+        return Stream.concat(derived, ANCHOR.matcher(text).results().map(anchor -> anchor.group(1)))
                 .toList();
     }
 

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in the README. */
+/** Runs the programs that the README shows or quotes, and an observer beside them. */
 @Timeout(120)
 @Tag("integration")
 class ReadmeTest {
-    /** Has the shape of the README's program, with a run that has its work ahead when the JVM begins to shut down. */
+    /** Has the shape of {@link FirstService}, with a run that has its work ahead when the JVM begins to shut down. */
     public static final class BusyService {
         public static void main(String[] args) throws Exception {
             CountDownLatch terminated = new CountDownLatch(1);

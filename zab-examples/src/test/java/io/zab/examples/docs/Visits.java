@@ -26,11 +26,16 @@ public class Visits implements TypedStateMachine<Long, Long> {
         total = in.readLong();
     }
 
-    public static void main(String[] args) throws Exception {
+    static Mount<Long, Long, Visits> addTo(ZabNodeBuilder builder) {
         var visits = Mount.of(1, "visits", 1, Codec.longs(), new Visits()); // id, name, version
+        builder.mount(visits);
+        return visits;
+    }
+
+    public static void main(String[] args) throws Exception {
         var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
-        builder.dataDir(Path.of("visits-" + args[0])).mount(visits);
-        builder.preferDynamicMembership(); // lets you add voters and restore a backup
+        builder.preferDynamicMembership(); // lets you add nodes and restore a backup
+        var visits = addTo(builder.dataDir(Path.of("visits-" + args[0])));
         try (var transport = NettyTransport.plaintext();
                 var node = builder.transport(transport).start()) {
             node.awaitReady(Duration.ofMinutes(5));

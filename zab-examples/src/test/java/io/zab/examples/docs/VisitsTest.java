@@ -1,15 +1,18 @@
 package io.zab.examples.docs;
 
-import io.zab.Codec;
-import io.zab.testkit.Simulation;
-import org.junit.jupiter.api.Test;
+import io.zab.testkit.cluster.TestCluster;
+import org.junit.jupiter.api.*;
 
 class VisitsTest {
     @Test
-    void replicasAgreeUnderFaults() {
-        Simulation.typed(Codec.longs(), Visits::new)
-                .commands(random -> random.nextLong(100))
-                .build()
-                .run(10); // seeds 1 to 10
+    void totalSurvivesTheLossOfTheLeader() throws Exception {
+        try (var cluster = TestCluster.start(3, Visits::addTo)) {
+            int leader = cluster.awaitLeader();
+            cluster.get(leader).propose(40L).get();
+            cluster.kill(leader);
+
+            var successor = cluster.get(cluster.awaitLeader());
+            Assertions.assertEquals(42, successor.propose(2L).get());
+        }
     }
 }
