@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param opening the sender's process and data directory, with the state that the process found at startup
  * @param formation the cluster identity in the sender's log, or else the one that it is pinned to, or null
  * @param payloadBytesMax the cluster's payload limit as far as the sender knows it, which may rise while a link is up.
- *     Only nodes of 0.3.0 and earlier refuse a hello with another one
+ *     Only a node with a {@linkplain LinkListener#fixedPayloadLimit fixed limit} refuses a hello with another one
  * @param heartbeat the sender's heartbeat interval; a mismatch causes only a warning
  * @param followerTimeout the sender's follower timeout; a mismatch causes only a warning
  */
@@ -95,10 +95,11 @@ public record Hello(
         if (mine.listens() != theirs.listens()) {
             Hello observer = mine.listens() ? theirs : mine;
             Hello listening = mine.listens() ? mine : theirs;
-            return "peer " + observer.peer + " is an observer, but peer " + listening.peer
-                    + " runs at feature level 1. Upgrade every voter and start it with dynamicMembership()";
+            return "fixed voters admit no observer: peer " + observer.peer + " is an observer, but peer "
+                    + listening.peer
+                    + " runs at feature level 1. Restart every voter with dynamicMembership(), and upgrade any that is too old for it";
         }
-        String dynamic = ". To change the voters, first upgrade every peer and start it with dynamicMembership()";
+        String dynamic = ". To change the voters, first restart every peer with dynamicMembership()";
         if (!mine.voters.contains(theirs.peer)) {
             return "peer " + theirs.peer + " is not among the peers that peer " + mine.peer + " was configured with, "
                     + mine.voters + ". Correct peers(...) or id(...)" + dynamic;

@@ -133,6 +133,13 @@ class HelloTest {
     }
 
     @Test
+    void refusalOfAnObserverBeginsWithTheFixedVoters() {
+        assertThat(Hello.whyNotLinked(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000)))
+                .startsWith("fixed voters admit no observer")
+                .containsSubsequence("dynamicMembership()", "upgrade");
+    }
+
+    @Test
     void levelOneRefusesObserversAndJoinersAndNamesTheSetting() {
         assertRefused(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000), "peer 1 runs at feature level 1");
         assertRefused(usual(1), hello(4, "orders", ids(1, 2, 3, 4), null, 1000), "dynamicMembership()");

@@ -126,8 +126,8 @@ final class ElectionDiagnostics {
                     && !leader.equals(context.self)
                     && context.links.to(leader) == null) {
                 return ". Peer " + link.peer + " follows peer " + leader
-                        + ", to which this peer has no link. Check that "
-                        + "it is reachable and runs at feature level 2, with dynamicMembership()";
+                        + ", to which this peer has no link. That peer is unreachable, or has fixed voters."
+                        + " Check that it runs at feature level 2, with dynamicMembership()";
             }
         }
         return "";

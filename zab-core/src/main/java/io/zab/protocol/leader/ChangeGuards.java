@@ -39,8 +39,9 @@ final class ChangeGuards {
 
     /** Explains that these peers prevent the use of level 2. */
     static String upgradeAdvice(Collection<PeerId> peers) {
-        return "voter changes and observers need feature level 2 on every connected voter, but peers " + peers
-                + " run at level 1. Upgrade them if necessary, and restart them with dynamicMembership()";
+        return "fixed voters allow no observers or voter changes, which need feature level 2 on every connected voter: peers "
+                + peers
+                + " run at level 1. Restart them with dynamicMembership(), and upgrade any that is too old for it";
     }
 
     /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */

@@ -134,7 +134,8 @@ class ObserversTest {
     void refusesObserverUntilLevelOneVoterIsUpgraded() {
         Node old = cluster.start(1, 1, ids(1, 2, 3), cluster.node(1).disk);
         Node observer = observer(40, false);
-        assertThat(refusalOf(observer)).contains("peers [1] run at level 1", "dynamicMembership()");
+        assertThat(refusalOf(observer))
+                .containsSubsequence("fixed voters", "peers [1] run at level 1", "dynamicMembership()", "upgrade");
         cluster.start(1, 2, ids(1, 2, 3), old.disk);
         write(observer, "after the upgrade");
     }
@@ -146,7 +147,8 @@ class ObserversTest {
         assertThat(cluster.leader().id).isEqualTo(PeerId.of(3));
         Node observer = observer(40, false);
         cluster.runRounds(10);
-        assertThat(observer.peer.status().notReadyReason()).contains("follows peer 3", "feature level 2");
+        assertThat(observer.peer.status().notReadyReason())
+                .containsSubsequence("follows peer 3", "fixed voters", "feature level 2");
     }
 
     @Test

@@ -325,8 +325,13 @@ final class OutboundHandshake implements Phase {
         if (!lowerLevel || refusal.getKind() != Wire.Refusal.Kind.MISMATCH || why.contains("dynamicMembership()")) {
             return why;
         }
-        return why + ". Peer " + connector.peer + " runs at feature level 1, so it accepts no observer and no other"
-                + " list of peers. To use them, upgrade every voter and start it with dynamicMembership()";
+        String advice = "Peer " + connector.peer + " runs at feature level 1, so it accepts no observer and no other"
+                + " list of peers. To use them, restart every voter with dynamicMembership(), and upgrade any that is"
+                + " too old for it";
+        boolean observer = mine != null && !mine.listens();
+        return observer
+                ? "fixed voters admit no observer. " + advice + ". That peer's own reason: " + why
+                : why + ". " + advice;
     }
 
     @Override

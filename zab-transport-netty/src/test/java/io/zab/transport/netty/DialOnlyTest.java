@@ -116,7 +116,12 @@ class DialOnlyTest {
                 old.preface(1, 1).send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, "it is not among the peers"));
 
                 assertThat(TlsPeers.reported(observer, 1, "refused this peer"))
-                        .contains("not among the peers", "Peer 1 runs at feature level 1", "dynamicMembership()");
+                        .containsSubsequence(
+                                "fixed voters admit no observer",
+                                "Peer 1 runs at feature level 1",
+                                "dynamicMembership()",
+                                "upgrade",
+                                "not among the peers");
             }
             assertThat(observer.idInUseCalls()).isZero();
         }
