@@ -152,7 +152,7 @@ public final class Backups {
      * lost, including acknowledged writes.</b>
      *
      * <p>It needs no state machine. The backup holds a snapshot and the transactions after it, which the restored nodes
-     * apply as they would after a restart. Keep the directory until they are ready. zab 0.3.0 cannot read this backup.
+     * apply as they would after a restart. Keep the directory until they are ready.
      *
      * @param accepted the result of {@link #planSalvage(Path, Zxid)}, as a confirmation of
      *     {@link SalvagePlan#describeLoss()}

@@ -86,8 +86,8 @@ public interface ClusterAdmin {
      *
      * <ul>
      *   <li>{@link NotAppliedException}: nothing was changed. There is no leader, the change is unsafe, or the
-     *       deadline passed before it could start. The message names the node at fault and the remedy. If the leader
-     *       runs 0.2.0, or the transport carries no notes, the message names the leader to call instead.
+     *       deadline passed before it could start. The message names the node at fault and the remedy. If the
+     *       transport carries no notes, the message names the leader to call instead.
      *   <li>{@link OutcomeUnknownException}: the change had started when the deadline passed or the leader
      *       was lost. It cannot be cancelled and may still take effect.
      * </ul>
@@ -145,7 +145,7 @@ public interface ClusterAdmin {
 
     /**
      * Makes all nodes take a snapshot, so that their next start replays no earlier record. It needs a quorum and is safe to
-     * repeat. Nodes of 0.4.0 and earlier ignore it.
+     * repeat.
      *
      * @return a future of the request's position, which completes when this node has stored its snapshot. It fails with
      *     {@link NotAppliedException} if that fails or the deadline passes

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The result of comparing the replicas' states at one log position.
  *
  * @param checked the nodes that were compared
- * @param unchecked the other known nodes: they are down, run zab 0.3.0 or older, could not compute a digest, or have
- *     another version of it than most
+ * @param unchecked the other known nodes: they are down, could not compute a digest, or have another version of it than
+ *     most
  * @param differences empty if the checked nodes agree
  * @see ClusterAdmin#compareReplicas
  */

@@ -99,7 +99,7 @@ public interface LinkListener {
     default void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {}
 
     /**
-     * Called in a handshake with an otherwise acceptable node of 0.3.0 or earlier, which refuses any payload limit but its
+     * Called in a handshake with an otherwise acceptable node whose release refuses any payload limit but its
      * own. This peer's next hello has that limit, unless it knows its cluster's. Without this call, such a node can found
      * a cluster only with peers that set its limit.
      *

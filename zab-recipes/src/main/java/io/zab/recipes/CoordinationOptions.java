@@ -148,7 +148,6 @@ public final class CoordinationOptions {
     /**
      * Names the application, alike on all its instances. A job belongs to the first named application that runs it, until
      * the job is removed. No other named application can run it, and one without a name cannot give it a new schedule.
-     * These rules apply once no node of the cluster runs zab 0.3.0 or older.
      *
      * @param name empty for none, which is the default
      * @throws IllegalArgumentException if the name is longer than {@link Limits#NAME_BYTES}

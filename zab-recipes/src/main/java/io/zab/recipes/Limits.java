@@ -19,7 +19,6 @@ public final class Limits {
     /**
      * The memory that locks, semaphores, elections, barriers, jobs and workers can use together even if messages, keys
      * and other data have filled {@link #TOTAL_BYTES}. A voter's small heap lowers it.
-     * It applies once every node runs zab 0.4.0 or later.
      */
     public static final long RESERVED_BYTES = 32L << 20;
 

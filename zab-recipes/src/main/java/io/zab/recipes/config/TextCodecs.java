@@ -71,7 +71,7 @@ public final class TextCodecs {
 
     /**
      * Returns a codec for durations. It reads a whole number with the unit ns, us, ms, s, m, h or d, such as {@code 30s}, and
-     * ISO 8601, such as {@code PT30S}. It writes ISO 8601, which is the only form that versions up to 0.9.0 read.
+     * ISO 8601, such as {@code PT30S}. It writes ISO 8601.
      */
     public static Codec<Duration> durations() {
         return expecting("a duration with a unit, such as 500ms, 30s or PT1M", text -> {

@@ -21,8 +21,7 @@ public interface DeadLetter<T> {
 
     /**
      * Returns why its last attempt ended, such as the handler's exception. It is one line of up to 200 characters, or 80
-     * if the recipes' memory was full. It is empty if there was no room for that either, or if the message died before
-     * every node ran zab 0.4.0.
+     * if the recipes' memory was full. It is empty if there was no room for that either.
      */
     default String cause() {
         return "";

@@ -46,8 +46,7 @@ public interface WorkQueue<T> {
     CompletableFuture<Long> offer(T value, int priority, Duration delay);
 
     /**
-     * Like {@link #offer(Object, int, Duration)}, and the offer may have a key that makes it safe to repeat. A key needs
-     * zab 0.3.0 on every node.
+     * Like {@link #offer(Object, int, Duration)}, and the offer may have a key that makes it safe to repeat.
      *
      * @return completes with the message's id, or with the first message's id if the queue remembers the key
      */
@@ -61,8 +60,7 @@ public interface WorkQueue<T> {
 
     /**
      * Adds a message that is delayed until the wall clocks of a majority of the voters have reached a time, as for jobs.
-     * If the time has passed, or passes while the cluster is down, the message is delivered as soon as possible. It needs
-     * zab 0.4.0 on every node.
+     * If the time has passed, or passes while the cluster is down, the message is delivered as soon as possible.
      *
      * @param time before the year 10000
      * @return like {@link #offer(Object, int, Duration)}
@@ -73,7 +71,6 @@ public interface WorkQueue<T> {
 
     /**
      * Removes a message that is delayed or ready. The queue still remembers its key, unlike after {@link #cancelByKey}.
-     * It needs zab 0.3.0 on every node.
      *
      * @return completes with true if the message was removed, so that it is never delivered afterwards; with false if it
      *     is leased, is a dead letter or is not in this queue. Fails like {@link ZabNode#propose}
@@ -84,8 +81,7 @@ public interface WorkQueue<T> {
 
     /**
      * Removes the message that was offered with a {@linkplain OfferOptions#key(String) key}, if it is delayed, ready or
-     * waiting for a retry. Whatever the result, the next offer with the key adds a message. It needs zab 0.6.0 on every
-     * node.
+     * waiting for a retry. Whatever the result, the next offer with the key adds a message.
      *
      * @return completes with true if the message was removed; with false if it is leased, is a dead letter or is gone.
      *     Fails like {@link ZabNode#propose}
@@ -96,7 +92,7 @@ public interface WorkQueue<T> {
 
     /**
      * Gives a new delay to the message that was offered with a key, if it is delayed, ready or waiting for a retry. The
-     * message keeps its id, key, priority and attempts. It needs zab 0.6.0 on every node.
+     * message keeps its id, key, priority and attempts.
      *
      * @param delay counts from the commit; zero makes the message ready
      * @return completes with true if the message was rescheduled; with false if it is leased, is a dead letter or is
