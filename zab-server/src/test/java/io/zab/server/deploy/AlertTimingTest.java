@@ -32,6 +32,7 @@ class AlertTimingTest {
     private static final long GIB = 1 << 30;
     private static final int HOUR = 3600;
     private static final String FAILURES = "zab_proposals_total{outcome=\"unknown\"}";
+    private static final String LOST = "zab_recipes_sessions_lost_total{cause=\"lag\",instance=\"a\"}";
     private static final String FREE = "zab_disk_usable_bytes{instance=\"a\"}";
 
     private final Map<String, IntFunction<Object>> series = new HashMap<>();
@@ -63,6 +64,35 @@ class AlertTimingTest {
     void electionsOfARollingRestartRaiseNoAlert() throws Exception {
         series.put(FAILURES, second -> Math.min(second / 120, 5) * 50);
         assertSilent("ZabProposalsFailing", 30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 610})
+    void firstLostSessionFires(int lostAt) throws Exception {
+        series.put(LOST, second -> second < lostAt ? 0 : 1);
+        assertFires("ZabSessionLost", lostAt / 60 + 2);
+    }
+
+    @Test
+    void sessionLostInAStallThatFailsTheScrapesFires() throws Exception {
+        series.put(LOST, second -> second < 300 ? "0" : second < 900 ? "stale" : "1");
+        assertFires("ZabSessionLost", 17);
+    }
+
+    @Test
+    void sessionLostAfterARestartFiresAlthoughTheCountIsLower() throws Exception {
+        series.put(LOST, second -> second < 300 ? 3 : second < 600 ? 0 : 1);
+        assertFires("ZabSessionLost", 12);
+    }
+
+    /** One process keeps its address, and the other is a pod that gets a new one. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void rollingRestartRaisesNoAlertForLostSessions(int earlierLosses) throws Exception {
+        series.put(LOST, second -> second < 300 ? earlierLosses : second < 390 ? "stale" : 0);
+        series.put(LOST.replace("\"a\"", "\"b\""), second -> second < 420 ? earlierLosses : "stale");
+        series.put(LOST.replace("\"a\"", "\"c\""), second -> second < 450 ? "_" : 0);
+        assertSilent("ZabSessionLost", 45);
     }
 
     @Test
