@@ -10,8 +10,14 @@ import java.time.Duration;
  * <pre>{@code
  * InMemoryNetwork network = new InMemoryNetwork();
  * ZabNode.builder().id(1).transport(network.transport(1)) ...
- * network.cut(1, 2);
- * network.heal();
+ * }</pre>
+ *
+ * <p>The nodes react to its faults as to real ones, so a {@linkplain #cut cut} between the leader and one follower moves
+ * the leadership. To make a follower lag until {@link #heal()} while the leader stays, cut it from all other voters:
+ *
+ * <pre>{@code
+ * network.cut(follower, otherFollower);
+ * network.cut(follower, leader);
  * }</pre>
  *
  * <p>It provides all guarantees of {@link Transport} at both feature levels, but does not limit the number of dial-only
@@ -37,6 +43,11 @@ public final class InMemoryNetwork {
     /**
      * Partitions two peers until {@link #heal()}. Their link breaks, and both are notified immediately.
      *
+     * <p>If one of them leads and another voter reaches both, the leader transfers its leadership to that voter, and the
+     * follower catches up although the cut remains. That happens once the cut has lasted the follower timeout and at
+     * least 1 s, but not in a leader's first 3 s. To keep the leader, cut the follower from all voters, or build the
+     * nodes with {@code transferOnPoorLinks(false)}.
+     *
      * @param a the id of one peer
      * @param b the id of the other
      */
@@ -50,7 +61,8 @@ public final class InMemoryNetwork {
 
     /**
      * Silently holds back the messages in one direction until {@link #heal()}. No message is lost and neither peer is
-     * notified. If the link breaks meanwhile, it is not re-established until then.
+     * notified. If the link breaks meanwhile, it is not re-established until then. A leader gives way for it as for
+     * a {@link #cut}.
      *
      * @param from the id of the sender
      * @param to the id of the receiver
