@@ -54,5 +54,6 @@ jobs:
           path: |
             target/ci
             target/explore
+            target/fray/*/report
             target/fuzz/*/
             target/simulate-failures
