@@ -237,7 +237,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     /** Requests a leadership transfer, and shuts down as soon as the peer stops leading. */
     void transferAndClose() {
         closesAfterTransfer = true;
-        peer().transfer(() -> null);
+        watched().transfer(() -> null);
     }
 
     /** Starts a graceful shutdown. */

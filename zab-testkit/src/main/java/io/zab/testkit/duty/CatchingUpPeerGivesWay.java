@@ -48,7 +48,8 @@ final class CatchingUpPeerGivesWay extends PeerInvariant {
         if (notifies && announced > Priorities.RECOVERED && state.isPast(caughtUpAt, state.timings.heartbeat())) {
             throw broken("keeps its full priority while it catches up");
         }
-        Duration limit = state.timings.followerTimeout().plus(state.transferStepMax.multipliedBy(2));
+        Duration limit =
+                state.timings.followerTimeout().plus(state.transferStepMax().multipliedBy(2));
         if (!state.hasHealthySuccessor()) {
             mayLeadAt = state.now;
         } else if (state.isPast(mayLeadAt, limit)) {

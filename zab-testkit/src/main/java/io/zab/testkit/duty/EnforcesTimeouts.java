@@ -35,7 +35,7 @@ final class EnforcesTimeouts extends PeerInvariant {
 
     @Override
     void afterRound() {
-        if (state.period.isTransferring && state.isPast(transferringSince, state.transferStepMax)) {
+        if (state.period.isTransferring && state.isPast(transferringSince, state.transferStepMax())) {
             throw broken("has paused requests for longer than the leadership transfer timeout");
         }
         Link leader = state.period.role == Role.FOLLOWING ? state.link(state.period.leader) : null;

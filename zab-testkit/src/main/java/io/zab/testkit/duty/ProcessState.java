@@ -50,9 +50,6 @@ final class ProcessState {
     /** The duration of a transaction, as the driver reports it. */
     LongSupplier recordNanos = () -> 0;
 
-    /** How long one step of a leadership transfer may take, also on the worst link. */
-    final Duration transferStepMax;
-
     /** On a leader, the session whose {@code AckEpoch} is being processed, or null. */
     @Nullable
     Session acceptingSession;
@@ -60,10 +57,19 @@ final class ProcessState {
     ProcessState(PeerSettings settings, Recovered found) {
         this.settings = settings;
         this.timings = settings.timings();
-        this.transferStepMax = timings.handOver().multipliedBy(8);
         this.self = settings.self();
         this.storage = found.storage();
         this.log = new SubmittedLog(found);
+    }
+
+    /** Returns how long one step of a leadership transfer may take in the current period. */
+    Duration transferStepMax() {
+        return period.mayTransferSlowly ? slowTransferStep() : timings.handOver();
+    }
+
+    /** Returns how long one step may take on the worst link. */
+    Duration slowTransferStep() {
+        return timings.handOver().multipliedBy(8);
     }
 
     void tick(long clockNanos) {

@@ -19,6 +19,8 @@ final class RolePeriod {
     boolean established;
     /** For a leader: whether it has paused new requests so that a transfer target can catch up. */
     boolean isTransferring;
+    /** For a leader: whether it has had a poor link or a request for a transfer. Only those lengthen the steps (rule L13). */
+    boolean mayTransferSlowly;
     /** For a looking peer: whether its log writes have finished, so that it takes part in the election. */
     boolean isElecting;
 

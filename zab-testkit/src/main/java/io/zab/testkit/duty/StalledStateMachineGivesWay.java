@@ -52,7 +52,7 @@ final class StalledStateMachineGivesWay extends PeerInvariant {
     void afterRound() {
         if (!mustGiveWay || !state.hasHealthySuccessor()) {
             mayLeadAt = state.now;
-        } else if (state.isPast(mayLeadAt, state.transferStepMax.multipliedBy(2))) {
+        } else if (state.isPast(mayLeadAt, state.transferStepMax().multipliedBy(2))) {
             throw broken("keeps leading with a stalled state machine, although a follower is healthy");
         }
     }

@@ -55,7 +55,7 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
                 || state.links.stream().noneMatch(link -> link.listens)) {
             return;
         }
-        Duration wait = hasHandedOver ? state.transferStepMax : state.timings.handOver();
+        Duration wait = hasHandedOver ? state.slowTransferStep() : state.timings.handOver();
         boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, wait);
         Link link = state.link(vote);
         boolean isCandidate = link != null && state.isTwoWay(link) && link.latest != null && link.latest.candidate();

@@ -88,7 +88,7 @@ public final class SimClients {
     public void transfer(@Nullable PeerId target) {
         SimTransfer transfer = new SimTransfer(target);
         transfers.add(transfer);
-        process.input(quorumPeers -> quorumPeers.peer().transfer(transfer));
+        process.input(watched -> watched.transfer(transfer));
     }
 
     /** Returns the number of requests submitted. */

@@ -31,7 +31,6 @@ class PeerCallsTest {
             entry("transferNanosMax", "It only computes a deadline for Control, which has runs of its own."),
             entry("announce", "It only repeats a notification, for the status of the other followers."),
             entry("storedByOthers", "It is a query that leaves the peer unchanged."),
-            entry("poorLinks", "It is a query that leaves the peer unchanged."),
             entry("blockedPeers", "It is a query that leaves the peer unchanged."),
             entry("heardByOthers", "It is a query that leaves the peer unchanged."),
             entry("describeTransfers", "It only formats the progress of snapshots."));
