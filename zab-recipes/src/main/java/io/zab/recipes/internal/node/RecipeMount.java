@@ -84,6 +84,10 @@ public final class RecipeMount extends RecipeThreads
     private volatile @Nullable MountHost host;
     private volatile @Nullable Thread applyThread;
     private volatile long appliedZxid;
+
+    /** When the node last became ready, if it is ready. */
+    private volatile long readySince = System.nanoTime();
+
     private volatile int self;
     private volatile boolean hasOwnSession;
     private volatile boolean hasOtherSessions;
@@ -252,9 +256,11 @@ public final class RecipeMount extends RecipeThreads
     @Override
     public LossCause outageCause() {
         NodeStatus status = host().node().status();
-        return status.leader() != null && status.appliedZxid().isBefore(status.committedZxid())
-                ? LossCause.LAG
-                : LossCause.NO_QUORUM;
+        // A node that receives the log too slowly stays ready. One that has only just regained its quorum is ready too.
+        boolean servedMeanwhile = status.ready()
+                && System.nanoTime() - readySince >= process.settings().lease().toNanos() / 3;
+        boolean appliesLate = status.leader() != null && status.appliedZxid().isBefore(status.committedZxid());
+        return servedMeanwhile || appliesLate ? LossCause.LAG : LossCause.NO_QUORUM;
     }
 
     private void forward(CompletableFuture<?> future, Completion completion) {
@@ -369,6 +375,11 @@ public final class RecipeMount extends RecipeThreads
                 started::payloadBytesMax));
         process.runLocked(new InstanceReporter(recipes, LocalProcess::host, LocalProcess.VERSION)::start);
         startTimer("zab-" + status.cluster() + "-" + status.id() + "-recipes");
+    }
+
+    @Override
+    public void onReady(boolean ready) {
+        readySince = System.nanoTime();
     }
 
     @Override

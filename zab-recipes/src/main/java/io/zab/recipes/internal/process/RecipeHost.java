@@ -127,7 +127,7 @@ public interface RecipeHost extends Platform {
 
     /** Explains a result of {@link #outageCause} to the user. */
     default String describeOutage(LossCause cause) {
-        return cause == LossCause.LAG ? "this node's state machine lagged behind the log" : "this node had no quorum";
+        return cause == LossCause.LAG ? "this node lagged behind the log" : "this node had no quorum";
     }
 
     /** See {@link MountHost#isSuspended}. */
