@@ -55,6 +55,8 @@ final class NodeOptions {
     @Nullable
     Boolean transferOnPoorLinks;
 
+    boolean waitForSlowNodes;
+
     @Nullable
     String clusterId;
 
@@ -210,6 +212,7 @@ final class NodeOptions {
                 id == null,
                 holdUpgrades,
                 transferOnPoorLinks,
+                waitForSlowNodes,
                 new NodeConfig.Identity(
                         joinOnly,
                         clusterId == null ? null : UUID.fromString(clusterId.strip()),

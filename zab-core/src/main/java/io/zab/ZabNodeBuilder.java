@@ -163,6 +163,20 @@ public final class ZabNodeBuilder {
     }
 
     /**
+     * Sets whether this node, as the leader, proposes only as fast as every working voter and observer receives. It does not by
+     * default, so an import that fills the network can leave nodes so far behind that they lose their locks. Set it on every voter.
+     *
+     * <p>The slowest working node then sets the pace of all writes. A node that fails delays them once, by at most the leader
+     * timeout, and the leader does not wait for a node that is still catching up.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder waitForSlowNodes(boolean wait) {
+        options.waitForSlowNodes = wait;
+        return this;
+    }
+
+    /**
      * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
      * The voters must run with {@link #preferDynamicMembership()} or {@link #dynamicMembership()}. The leader admits as
      * many observers as fit into its {@link #memoryBudget}, and at most 128.

@@ -60,6 +60,7 @@ public record NodeConfig(
         boolean idIsRandom,
         @Nullable Boolean holdUpgrades,
         @Nullable Boolean transferOnPoorLinks,
+        boolean waitForSlowNodes,
         Identity identity) {
     static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
@@ -168,6 +169,7 @@ public record NodeConfig(
                 idIsRandom,
                 holdUpgrades,
                 transferOnPoorLinks,
+                waitForSlowNodes,
                 identity);
     }
 

@@ -13,6 +13,7 @@ import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.status.NodeScope;
 import io.zab.runtime.status.PoorLinkLog;
 import io.zab.runtime.status.ProgressLog;
+import io.zab.runtime.status.SlowNodeLog;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,7 @@ final class StatusPublisher {
     private final MountEvents mountEvents;
     private final ProgressLog progressLog;
     private final PoorLinkLog poorLinkLog;
+    private final SlowNodeLog slowNodeLog;
 
     private PeerStatus withoutStanding;
     private Set<PeerId> reportedVoters = Set.of();
@@ -64,6 +66,7 @@ final class StatusPublisher {
         this.callbacks = callbacks;
         this.mountEvents = mountEvents;
         this.poorLinkLog = new PoorLinkLog(scope.log());
+        this.slowNodeLog = new SlowNodeLog(warning -> scope.log().warn(warning, null));
         this.progressLog = new ProgressLog(
                 () -> String.valueOf(scope.board().notReadyReason()), peer::describeTransfers, scope.log()::info);
     }
@@ -136,6 +139,7 @@ final class StatusPublisher {
         scope.board().publishBlocked(status.role() == Role.LEADING ? peer.blockedPeers() : List.of());
         scope.board().publishPoorLinks(peer.poorLinks());
         poorLinkLog.update(peer.poorLinks(), now);
+        slowNodeLog.update(peer.paceSetter(), now);
         withoutStanding = status;
         publishAndNotify(withStanding(status), now);
         progressLog.update(scope.board().peer().ready(), unreadyNanos, now);

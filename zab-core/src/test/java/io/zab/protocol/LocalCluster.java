@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +56,13 @@ public final class LocalCluster {
     /** The nodes that get no rounds. Their messages wait if {@link #delayMillis} is set. */
     public IntPredicate paused = id -> false;
 
-    /** Whether a node's transport carries timed pings. */
-    /** The directions whose delayed messages wait. */
-    LinkLab.Links stalled = (from, to) -> false;
+    /** The bytes of records per second that a node receives from each other one, or 0 for no limit. It needs {@link #delayMillis}. */
+    public IntUnaryOperator bytesPerSecond = to -> 0;
 
+    /** The directions whose delayed messages wait. */
+    public LinkLab.Links stalled = (from, to) -> false;
+
+    /** Whether a node's transport carries timed pings. */
     private final IntPredicate timesPings;
 
     private record Delayed(long due, Runnable delivery) {}
@@ -66,6 +70,7 @@ public final class LocalCluster {
     private final Map<List<PeerId>, ArrayDeque<Delayed>> delayed = new LinkedHashMap<>();
     private final DriverSettings driver;
     private final PeerSettings.Timings timings;
+    private final PeerSettings.Limits limits;
 
     public LocalCluster(int size) {
         this(size, 1);
@@ -78,6 +83,17 @@ public final class LocalCluster {
 
     public LocalCluster(
             int size, int level, DriverSettings driver, PeerSettings.Timings timings, IntPredicate timesPings) {
+        this(size, level, driver, timings, PeerSettings.Limits.defaults(), timesPings);
+    }
+
+    public LocalCluster(
+            int size,
+            int level,
+            DriverSettings driver,
+            PeerSettings.Timings timings,
+            PeerSettings.Limits limits,
+            IntPredicate timesPings) {
+        this.limits = limits;
         this.timings = timings;
         this.driver = driver;
         this.timesPings = timesPings;
@@ -95,7 +111,6 @@ public final class LocalCluster {
     public Node start(int id, int level, SortedSet<PeerId> listed, LocalDisk disk) {
         stop(id);
         BootId boot = OnePeer.boot(++starts);
-        PeerSettings.Limits limits = PeerSettings.Limits.defaults();
         Node node = new Node(new PeerSettings(PeerId.of(id), listed, 0, boot, 1 << 20, timings, limits, level), disk);
         node.peer.start(now);
         nodes.put(node.id, node);
@@ -316,8 +331,15 @@ public final class LocalCluster {
             };
             if (delayMillis != null) {
                 long due = now + Math.max(1, delayMillis.applyAsInt(id.value(), to.value())) * MS;
-                delayed.computeIfAbsent(List.of(id, to), unused -> new ArrayDeque<>())
-                        .addLast(new Delayed(due, delivery));
+                ArrayDeque<Delayed> lane = delayed.computeIfAbsent(List.of(id, to), unused -> new ArrayDeque<>());
+                int rate = bytesPerSecond.applyAsInt(to.value());
+                if (rate > 0) {
+                    int bytes = message instanceof Message.Records records && records.batch() != null
+                            ? records.batch().lengthBytes()
+                            : 0;
+                    due = Math.max(due, lane.isEmpty() ? 0 : lane.getLast().due()) + 1000 * MS * bytes / rate;
+                }
+                lane.addLast(new Delayed(due, delivery));
             } else {
                 network.addLast(delivery);
             }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The data directory of a {@link LocalCluster} node. It loses nothing, and its snapshots hold only their header. */
 public final class LocalDisk {
+    private static final int BATCHES_PER_READ = 8;
+
     final List<Batch> log = new ArrayList<>();
     private final StorageId storage;
     private Promise promise;
@@ -57,7 +59,8 @@ public final class LocalDisk {
     ReadResult read(ReadOp op) {
         if (op instanceof ReadOp.ReadLog read) {
             return new ReadResult.Batches(log.stream()
-                    .filter(batch -> batch.previous().equals(read.after()))
+                    .dropWhile(batch -> !batch.previous().equals(read.after()))
+                    .limit(BATCHES_PER_READ)
                     .toList());
         }
         return op instanceof ReadOp.OpenSnapshot

@@ -46,6 +46,7 @@ public final class NodeConfigs {
                 false,
                 /* holdUpgrades= */ null,
                 /* transferOnPoorLinks= */ true,
+                /* waitForSlowNodes= */ false,
                 new NodeConfig.Identity(false, null, Duration.ZERO));
     }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 final class Broadcast {
     private final PeerContext context;
     private final Followers followers;
+    private final SlowNodes slowNodes;
     private final LeaderBatcher batcher;
     private final ReadRounds reads;
     private final LeaderTransfer leaderTransfer;
@@ -34,10 +35,11 @@ final class Broadcast {
         this.context = context;
         this.followers = followers;
         this.epoch = epoch;
-        batcher = new LeaderBatcher(context, followers);
+        slowNodes = new SlowNodes(context, followers);
+        batcher = new LeaderBatcher(context, followers, slowNodes);
         reads = new ReadRounds(context, followers, replication, epoch);
         promotion = new LearnerPromotion(context, followers, epoch);
-        leaderTransfer = new LeaderTransfer(context, followers, epoch);
+        leaderTransfer = new LeaderTransfer(context, followers, slowNodes, epoch);
         linkCheck = new LeaderLinkCheck(context, leaderTransfer);
         changes = new LeaderChanges(context, followers, replication, leaderTransfer);
         removal = new LeaderRemoval(context, leaderTransfer);
@@ -49,6 +51,10 @@ final class Broadcast {
 
     LeaderTransfer leaderTransfer() {
         return leaderTransfer;
+    }
+
+    SlowNodes slowNodes() {
+        return slowNodes;
     }
 
     long uncommittedBytes() {
@@ -156,6 +162,7 @@ final class Broadcast {
     // ---- commit
 
     void onAcknowledged(FollowerProgress follower) {
+        slowNodes.onAcknowledged(follower);
         if (follower.match.isAfter(context.history.committed()) && !followers.isObserver(follower)) {
             tryCommit();
         }
@@ -205,6 +212,7 @@ final class Broadcast {
         boolean holdsEpoch = !follower.match.isBefore(Zxid.of(epoch, 0));
         if (!follower.upToDate && holdsEpoch && follower != followers.own()) {
             follower.upToDate = true;
+            slowNodes.onUpToDate(follower);
             if (!followers.isVoter(follower)) {
                 context.effects.mark(Mark.LEARNER_SYNCED);
             }

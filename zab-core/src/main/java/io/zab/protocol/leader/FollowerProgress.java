@@ -88,6 +88,10 @@ final class FollowerProgress {
     /** The latest heartbeat answered. The follower had accepted no later epoch when that heartbeat was sent. */
     long heartbeatAnswered;
 
+    long heartbeatAnsweredAt;
+
+    final SlowNodes.Standing standing = new SlowNodes.Standing();
+
     /** The first heartbeat sent in this session, or 0 if none was. */
     private long heartbeatFirst;
 

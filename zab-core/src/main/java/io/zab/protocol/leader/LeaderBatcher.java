@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Packs the leader's own requests and forwarded requests into batches. Requests that accumulate while the disks are
  * busy share a batch. Peers are served round-robin, one block at a time, so that none starves.
  *
- * <p>Batching pauses while too many bytes are not yet durable, committed or applied. Credit and permits then
- * apply backpressure to the senders.
+ * <p>Batching pauses while too many bytes are not yet durable, committed or applied, or for {@link SlowNodes}.
+ * Credit and permits then apply backpressure to the senders.
  */
 final class LeaderBatcher {
     /** While a voter lags, the uncommitted records may fill one part in this many of a follower's window. */
@@ -25,6 +25,7 @@ final class LeaderBatcher {
 
     private final PeerContext context;
     private final Followers followers;
+    private final SlowNodes slowNodes;
     private final PeerSettings.Limits limits;
     private final GroupCommit group = new GroupCommit();
     private @Nullable PeerId lastServed;
@@ -37,9 +38,10 @@ final class LeaderBatcher {
      */
     private int delayedForwarded;
 
-    LeaderBatcher(PeerContext context, Followers followers) {
+    LeaderBatcher(PeerContext context, Followers followers, SlowNodes slowNodes) {
         this.context = context;
         this.followers = followers;
+        this.slowNodes = slowNodes;
         this.limits = context.settings.limits();
     }
 
@@ -98,6 +100,9 @@ final class LeaderBatcher {
             context.effects.mark(Mark.PAUSED_FOR_LAGGING_VOTER);
             return null;
         }
+        if (context.driver.waitsForSlowNodes() && nextInRing() != null && slowNodes.holdsBack()) {
+            return null;
+        }
         Zxid last = context.history.last();
         BatchBuilder builder = new BatchBuilder(last, last.plus(1), leaderTimeMillis, context.leadership);
         RequestBlock block;
@@ -110,6 +115,9 @@ final class LeaderBatcher {
         Batch batch = builder.build();
         uncommitted.addLast(batch);
         uncommittedBytes += limits.weigh(batch);
+        if (context.driver.waitsForSlowNodes()) {
+            slowNodes.onProposed(batch);
+        }
         if (context.driver.groupsCommits()) {
             group.onProposed(context.realNanos(), batch.count(), uncommittedBytes);
         }

@@ -91,6 +91,11 @@ public final class Leading extends PeerRole {
                 : new Progress(follower.storage, follower.match, follower.upToDate, follower.diskWaitNanos);
     }
 
+    /** Returns the node for which the writes have waited most of the last ten seconds, or null (rule L14). */
+    public @Nullable PeerId paceSetter() {
+        return broadcast == null ? null : broadcast.slowNodes().paceSetter();
+    }
+
     /** Null until the leader is established. */
     @Nullable
     LeaderChanges changes() {
@@ -367,6 +372,7 @@ public final class Leading extends PeerRole {
             awaitSlowDisk(follower, ack.diskWaitNanos());
         }
         follower.heartbeatAnswered = Math.max(follower.heartbeatAnswered, ack.sequence());
+        follower.heartbeatAnsweredAt = context.protocolNanos();
         followers.timeReply(follower, ack.sequence());
         if (broadcast != null && !followers.isObserver(follower)) {
             broadcast.onHeartbeatReply();
@@ -412,6 +418,7 @@ public final class Leading extends PeerRole {
         boolean idle = broadcast != null
                 && !broadcast.leaderTransfer().isInProgress()
                 && broadcast.changes().isEmpty()
+                && !broadcast.slowNodes().isPacing()
                 && context.isVoter()
                 && context.membership().isQuorum(followers.heardWithin(silenceMaxNanos));
         return idle ? replication.idleNanos() : 0;

@@ -619,6 +619,11 @@ public final class Peer {
         return context.linkQuality.poor();
     }
 
+    /** Returns the node that sets the pace of this leader's writes, or null (rule L14). */
+    public @Nullable PeerId paceSetter() {
+        return role instanceof Leading leading ? leading.paceSetter() : null;
+    }
+
     /** Returns the peers that each connected peer last reported hearing. */
     public Map<PeerId, Set<PeerId>> heardByOthers() {
         return Replicas.heard(context);

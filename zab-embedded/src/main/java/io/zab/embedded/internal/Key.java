@@ -33,6 +33,7 @@ public enum Key {
     TASKS_WAIT_IN_CLOSE_EVENT("tasks.wait-in-close-event", "", "", SPRING),
     PRIORITY("priority", "priority", "--priority"),
     TRANSFER_ON_POOR_LINKS("transfer-on-poor-links", "transferOnPoorLinks", ""),
+    WAIT_FOR_SLOW_NODES("wait-for-slow-nodes", "waitForSlowNodes", ""),
     PROPOSE_TIMEOUT("propose-timeout", "proposeTimeout", "--propose-timeout"),
     PAYLOAD_MAX("payload-max", "payloadBytesMax", "--payload-max"),
     MEMORY_BUDGET("memory-budget", "memoryBudget", "--memory-budget"),

@@ -97,6 +97,7 @@ final class Incarnation implements NodeListener {
                 /* idIsRandom= */ false,
                 /* holdUpgrades= */ null,
                 /* transferOnPoorLinks= */ true,
+                /* waitForSlowNodes= */ false,
                 new NodeConfig.Identity(false, null, Duration.ZERO)));
     }
 

@@ -91,6 +91,11 @@ final class Namespaces implements AutoCloseable {
         ip("link set " + plug("n", id) + " master " + bridge("n"));
     }
 
+    /** Limits what the node receives from its peers, with a queue of 50 ms. */
+    void capReceiving(int id, int megabits) throws IOException, InterruptedException {
+        run("tc", "qdisc replace dev " + plug("n", id) + " root tbf rate " + megabits + "mbit burst 128k latency 50ms");
+    }
+
     /** Deletes the namespaces. Stop the processes in them first. */
     @Override
     public void close() throws InterruptedException {
@@ -125,12 +130,16 @@ final class Namespaces implements AutoCloseable {
     }
 
     private static void ip(String arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("ip"));
+        run("ip", arguments);
+    }
+
+    private static void run(String program, String arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(program));
         command.addAll(List.of(arguments.split(" ")));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("ip " + arguments + ": " + said.trim());
+            throw new IOException(program + " " + arguments + ": " + said.trim());
         }
     }
 }

@@ -1,0 +1,185 @@
+package io.zab.protocol.leader;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.protocol.PeerSettings;
+import io.zab.protocol.state.Links;
+import io.zab.protocol.state.PeerContext;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a leader that waits for slow nodes may propose (rule L14). It affects only liveness.
+ *
+ * <p>A node is <em>slow</em> while it is a whole {@linkplain #exceedsLead lead} behind the end of the log, or has not acknowledged a
+ * batch for almost a leader timeout. It is <em>tracked</em> from the moment at which it has caught up until it stops answering or its disk
+ * hangs. Invariant: the leader proposes no request while a tracked node is slow, and no node stays tracked for a leader timeout
+ * after it has failed.
+ */
+final class SlowNodes {
+    /** This rule's state for one session. */
+    static final class Standing {
+        private boolean tracked;
+        private long acknowledgedAt;
+
+        /** A commit point that an untracked node must acknowledge in time to be tracked again. */
+        private Zxid target = Zxid.NONE;
+
+        private long targetExpiresAt = Long.MIN_VALUE;
+    }
+
+    private record Proposed(Zxid last, int bytes) {}
+
+    private final PeerContext context;
+    private final Followers followers;
+    private final PaceSetter paceSetter;
+
+    /** A heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
+    private final long timeoutNanos;
+
+    /** Until then, the nodes of the previous leader are still arriving. */
+    private final long arrivalsEndAt;
+
+    /** The newest batches, which together are less than the lead. */
+    private final ArrayDeque<Proposed> newest = new ArrayDeque<>();
+
+    private long newestBytes;
+
+    /** The end of the batch before them. */
+    private Zxid required = Zxid.NONE;
+
+    /** About the bytes proposed within the timeout before {@link #proposedAt}, as a decaying sum. */
+    private double recentBytes;
+
+    private long proposedAt;
+
+    SlowNodes(PeerContext context, Followers followers) {
+        this.context = context;
+        this.followers = followers;
+        PeerSettings.Timings timings = context.settings.timings();
+        paceSetter = new PaceSetter(timings.heartbeat().toNanos());
+        timeoutNanos = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
+        arrivalsEndAt = context.protocolNanos() + timeoutNanos;
+    }
+
+    void onProposed(Batch batch) {
+        int bytes = context.settings.limits().weigh(batch);
+        recentBytes =
+                bytes + recentBytes * Math.max(0, 1 - (double) (context.protocolNanos() - proposedAt) / timeoutNanos);
+        proposedAt = context.protocolNanos();
+        newest.addLast(new Proposed(batch.last(), bytes));
+        newestBytes += bytes;
+        while (!newest.isEmpty() && exceedsLead()) {
+            required = newest.getFirst().last;
+            newestBytes -= newest.removeFirst().bytes;
+        }
+    }
+
+    /**
+     * The lead is what the leader proposes in half of the timeout at its recent pace, so it starts small and stays small on a slow
+     * link. It includes a second large batch, which keeps the link busy while the slowest node receives the first. It is never much more
+     * than the largest batch, because a link may suddenly become slow.
+     */
+    private boolean exceedsLead() {
+        PeerSettings.Limits limits = context.settings.limits();
+        return newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()
+                || (newestBytes >= recentBytes / 2
+                        && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2);
+    }
+
+    void onAcknowledged(FollowerProgress follower) {
+        follower.standing.acknowledgedAt = context.protocolNanos();
+    }
+
+    /** A node that holds the epoch record this early has kept up with the previous leader. */
+    void onUpToDate(FollowerProgress follower) {
+        onAcknowledged(follower);
+        follower.standing.tracked = context.protocolNanos() < arrivalsEndAt;
+    }
+
+    /** Returns whether a waiting request must go on waiting. */
+    boolean holdsBack() {
+        FollowerProgress slowest = null;
+        for (FollowerProgress follower : followers.all()) {
+            if (updateTracked(follower)
+                    && isSlow(follower)
+                    && (slowest == null || follower.match.isBefore(slowest.match))) {
+                slowest = follower;
+            }
+        }
+        paceSetter.record(slowest == null ? null : slowest.peer, context.protocolNanos());
+        return slowest != null || awaitsArrivals();
+    }
+
+    /** Returns whether the leader waits for this node whenever it is slow. */
+    private boolean updateTracked(FollowerProgress follower) {
+        Standing standing = follower.standing;
+        if (!follower.upToDate || hasFailed(follower)) {
+            standing.tracked = false;
+        } else if (!standing.tracked) {
+            if (context.protocolNanos() >= standing.targetExpiresAt) {
+                standing.target = context.history.committed();
+                standing.targetExpiresAt = context.protocolNanos() + timeoutNanos;
+            }
+            standing.tracked = !follower.match.isBefore(standing.target) && !isSlow(follower);
+        }
+        return standing.tracked;
+    }
+
+    /** Forwarded requests are no sign of life here, because a node that hears nothing still sends them. */
+    private boolean hasFailed(FollowerProgress follower) {
+        long now = context.protocolNanos();
+        // The disk gets a batch only some time after it was sent, and its report takes time too.
+        boolean diskHangs = isAckOverdue(follower) && follower.diskWaitNanos >= timeoutNanos / 2;
+        return now - follower.standing.acknowledgedAt >= timeoutNanos
+                && (now - follower.heartbeatAnsweredAt >= timeoutNanos || diskHangs);
+    }
+
+    private boolean isSlow(FollowerProgress follower) {
+        return follower.match.isBefore(required) || isAckOverdue(follower);
+    }
+
+    private boolean isAckOverdue(FollowerProgress follower) {
+        return follower.sender != null && follower.sender.unacknowledgedNanos() >= timeoutNanos;
+    }
+
+    /** A new leader does not exceed the lead before the connected nodes have arrived, or a slow one could never catch up. */
+    private boolean awaitsArrivals() {
+        if (required.equals(Zxid.NONE) || context.protocolNanos() >= arrivalsEndAt) {
+            return false;
+        }
+        for (Links.Link link : context.links.all()) {
+            FollowerProgress follower = followers.of(link.peer);
+            boolean copies = follower != null && follower.sender != null && follower.sender.isSendingSnapshot();
+            if ((follower == null || !follower.upToDate)
+                    && !copies
+                    && context.links.isConnectedBothWays(link, context.protocolNanos())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the leader has recently waited for any node, and would wait for this one. */
+    boolean paces(FollowerProgress follower) {
+        return isPacing() && follower.standing.tracked;
+    }
+
+    boolean isPacing() {
+        return paceSetter.hasWaitedSince(context.protocolNanos() - timeoutNanos);
+    }
+
+    /** Whether a tracked node still lacks records, in a leadership transfer that has drained for this long. */
+    boolean delaysTransfer(long drainedNanos) {
+        return drainedNanos < timeoutNanos
+                && followers.all().stream()
+                        .anyMatch(
+                                follower -> updateTracked(follower) && follower.match.isBefore(context.history.last()));
+    }
+
+    @Nullable
+    PeerId paceSetter() {
+        return paceSetter.get(context.protocolNanos());
+    }
+}

@@ -1,0 +1,115 @@
+package io.zab.protocol.leader;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.protocol.DriverSettings;
+import io.zab.protocol.LinkLab;
+import io.zab.protocol.LocalCluster;
+import io.zab.protocol.PeerSettings;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Three voters and two observers in virtual time, with the default timeouts and a hundredth of the default sizes. Voter 3 leads.
+ * An importer writes up to 100 records of 1 kB per second, which is three times what a slow link carries.
+ */
+final class ImportLab {
+    static final int LEADER = 3;
+    static final int OBSERVER = 40;
+    static final int OTHER_OBSERVER = 41;
+    static final int SLOW_RECORDS_PER_SECOND = 33;
+    static final int LEADER_TIMEOUT_MILLIS = 900;
+
+    /** A leader that waits for slow nodes runs at most this far ahead of them, and by one more batch. */
+    static final int LEAD_RECORDS = 20;
+
+    private static final int ROUND_MILLIS = 10;
+    private static final int RECORD_BYTES = 1_000;
+    private static final PeerSettings.Limits LIMITS =
+            new PeerSettings.Limits(10_000, 320_000, 80_000, 160_000, 160_000, 320_000, 80_000, 640, 4096, 1_000_000);
+
+    final LocalCluster cluster;
+    private final ArrayDeque<LocalCluster.TextRequest> inFlight = new ArrayDeque<>();
+    int importer = LEADER;
+
+    ImportLab(boolean waitsForSlowNodes) {
+        var driver = new DriverSettings(
+                /* groupsCommits= */ false,
+                () -> Zxid.NONE,
+                () -> 0,
+                /* database= */ null,
+                /* stopsIfOrphaned= */ false,
+                /* transfersOnPoorLinks= */ false,
+                /* sparesObserverTraffic= */ true,
+                waitsForSlowNodes);
+        var timings = new PeerSettings.Timings(
+                Duration.ofMillis(100),
+                Duration.ofSeconds(1),
+                Duration.ofMillis(LEADER_TIMEOUT_MILLIS),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(1),
+                Duration.ofMillis(25),
+                Duration.ofSeconds(1),
+                Duration.ofMillis(300));
+        cluster = new LocalCluster(3, 2, driver, timings, LIMITS, id -> false);
+        cluster.roundMillis = ROUND_MILLIS;
+        cluster.delayMillis = (from, to) -> 0;
+        cluster.runUntil(cluster::allReady);
+        cluster.leader().peer.transfer(() -> PeerId.of(LEADER));
+        List.of(OBSERVER, OTHER_OBSERVER).forEach(id -> cluster.start(id, 1, 2, 3));
+        cluster.runRounds(300);
+    }
+
+    /** Gives these nodes a slow link, and all others a fast one. */
+    void slowDown(Integer... nodes) {
+        cluster.bytesPerSecond = to -> List.of(nodes).contains(to) ? SLOW_RECORDS_PER_SECOND * (RECORD_BYTES + 40) : 0;
+    }
+
+    void stall(LinkLab.Links links) {
+        cluster.stalled = links;
+    }
+
+    /** What the importer and one other node saw. A pause is a time in which no write completed. */
+    record Run(int written, long pauseMillisMax, int longPauses, long lagRecordsMax) {}
+
+    /** Imports with up to 200 records in flight, and watches how far a node is behind the leader. */
+    Run runImport(double seconds, int watched) {
+        return run(seconds, watched, RECORD_BYTES, 200);
+    }
+
+    Run run(double seconds, int watched, int recordBytes, int inFlightMax) {
+        int written = 0;
+        long pause = 0;
+        long pauseMax = 0;
+        int longPauses = 0;
+        long lagMax = 0;
+        for (int round = 0; round < seconds * 1000 / ROUND_MILLIS; round++) {
+            if (inFlight.size() < inFlightMax) {
+                inFlight.add(cluster.node(importer).propose("x".repeat(recordBytes)));
+            }
+            cluster.runRounds(1);
+            pause += ROUND_MILLIS;
+            pauseMax = Math.max(pauseMax, pause);
+            longPauses += pause == 400 ? 1 : 0;
+            for (; !inFlight.isEmpty() && inFlight.getFirst().result != null; written++) {
+                if (!(inFlight.removeFirst().result instanceof Zxid)) {
+                    throw new AssertionError("a write has failed");
+                }
+                pause = 0;
+            }
+            lagMax = Math.max(lagMax, lagOf(watched));
+        }
+        return new Run(written, pauseMax, longPauses, lagMax);
+    }
+
+    long lagOf(int id) {
+        LocalCluster.Node node = cluster.node(id);
+        return node == null ? 0 : cluster.node(importer).state.size() - node.state.size();
+    }
+
+    PeerId paceSetter() {
+        return cluster.node(LEADER).peer.paceSetter();
+    }
+}

@@ -1,0 +1,260 @@
+package io.zab.protocol.leader;
+
+import static io.zab.protocol.TestChange.ids;
+import static io.zab.protocol.leader.ImportLab.LEADER;
+import static io.zab.protocol.leader.ImportLab.LEADER_TIMEOUT_MILLIS;
+import static io.zab.protocol.leader.ImportLab.LEAD_RECORDS;
+import static io.zab.protocol.leader.ImportLab.OBSERVER;
+import static io.zab.protocol.leader.ImportLab.OTHER_OBSERVER;
+import static io.zab.protocol.leader.ImportLab.SLOW_RECORDS_PER_SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Zxid;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.LinkLab;
+import io.zab.protocol.LocalCluster;
+import io.zab.protocol.TestChange;
+import io.zab.protocol.leader.ImportLab.Run;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule L14: a leader that waits for slow nodes proposes as fast as the slowest working node receives. */
+class SlowNodesTest {
+    private static final int LAG_RECORDS_MAX = LEAD_RECORDS + 10;
+
+    private final ImportLab lab = new ImportLab(/* waitsForSlowNodes= */ true);
+
+    @ParameterizedTest
+    @CsvSource({"40, 3", "40, 1", "40, 41", "2, 3", "2, 1"})
+    void slowNodeStaysCloseAndItsLinkStaysBusy(int slow, int importer) {
+        lab.importer = importer;
+        lab.slowDown(slow);
+
+        Run run = lab.runImport(10, slow);
+
+        assertThat(run.lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
+        assertThat(run.written()).isGreaterThan(9 * SLOW_RECORDS_PER_SECOND);
+    }
+
+    @Test
+    void withoutTheSettingASlowObserverFallsBehind() {
+        ImportLab plain = new ImportLab(/* waitsForSlowNodes= */ false);
+        plain.slowDown(OBSERVER);
+
+        assertThat(plain.runImport(12, OBSERVER).lagRecordsMax()).isGreaterThan(700);
+        assertThat(plain.paceSetter()).isNull();
+    }
+
+    /** Such a link needs ten seconds for the lead. */
+    @Test
+    void verySlowLinkDoesNotFillWithSmallWrites() {
+        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 2_000 : 0;
+        assertThat(lab.run(20, OBSERVER, 1, 1).lagRecordsMax()).isLessThan(40);
+    }
+
+    @Test
+    void otherNodesWriteOvertakesTheImportersQueue() {
+        lab.slowDown(OBSERVER);
+        lab.runImport(5, OBSERVER);
+
+        LocalCluster.TextRequest write = lab.cluster.node(OTHER_OBSERVER).propose("job");
+        lab.runImport(0.7, OBSERVER);
+
+        assertThat(write.result).isInstanceOf(Zxid.class);
+    }
+
+    @Test
+    void distantObserverDoesNotSlowSmallWrites() {
+        lab.cluster.delayMillis = (from, to) -> from == OBSERVER || to == OBSERVER ? 100 : 0;
+        lab.run(1, OBSERVER, 10, 200);
+
+        assertThat(lab.run(10, OBSERVER, 10, 200).pauseMillisMax()).isEqualTo(10);
+    }
+
+    enum Failure {
+        KILL,
+        PAUSE,
+        CUT,
+        DEAFNESS,
+        HANGING_DISK;
+
+        void begin(ImportLab lab, int node) {
+            switch (this) {
+                case KILL -> lab.cluster.stop(node);
+                case PAUSE -> lab.cluster.paused = id -> id == node;
+                case CUT -> lab.stall(LinkLab.around(node));
+                case DEAFNESS -> lab.stall((from, to) -> to == node);
+                case HANGING_DISK -> lab.cluster.node(node).diskPaused = true;
+            }
+        }
+    }
+
+    static Stream<Arguments> failures() {
+        return Stream.of(Failure.values())
+                .flatMap(each -> Stream.of(2, OBSERVER).map(id -> Arguments.of(each, id)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void failedNodeDelaysAnImportOnceByAtMostALeaderTimeout(Failure failure, int node) {
+        lab.slowDown(node);
+        lab.runImport(3, node);
+
+        failure.begin(lab, node);
+        Run run = lab.runImport(6, node);
+
+        assertThat(run.pauseMillisMax()).isLessThanOrEqualTo(LEADER_TIMEOUT_MILLIS);
+        assertThat(run.longPauses()).isLessThanOrEqualTo(1);
+        assertThat(run.written()).isGreaterThan(500);
+    }
+
+    @Test
+    void requestsOfADeafNodeDoNotCountAsAnswers() {
+        lab.runImport(1, OBSERVER);
+        Failure.DEAFNESS.begin(lab, OBSERVER);
+
+        int written = 0;
+        for (int i = 0; i < 18; i++) {
+            lab.cluster.node(OBSERVER).propose("x");
+            written = lab.runImport(0.05, OBSERVER).written();
+        }
+
+        assertThat(written).isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void failedNodeHardlyDelaysALoneWriter(Failure failure, int node) {
+        lab.run(1, node, 10, 1);
+        failure.begin(lab, node);
+        assertThat(lab.run(3, node, 10, 1).pauseMillisMax()).isLessThanOrEqualTo(150);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, OBSERVER})
+    void recoveredNodeCountsAgainOnlyOnceItHasCaughtUp(int node) {
+        lab.slowDown(node);
+        Failure.HANGING_DISK.begin(lab, node);
+        lab.runImport(1.5, node);
+
+        lab.cluster.node(node).diskPaused = false;
+        assertThat(lab.runImport(1.5, node).pauseMillisMax()).isEqualTo(10);
+
+        lab.slowDown();
+        lab.runImport(3, node);
+        lab.slowDown(node);
+        assertThat(lab.runImport(5, node).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
+    }
+
+    /** A short log is sent at once, and lies within the lead. */
+    @ParameterizedTest
+    @ValueSource(doubles = {0.15, 3})
+    void nodeThatCatchesUpAfterItsStartDelaysNoWrite(double secondsOfLog) {
+        lab.runImport(secondsOfLog, OBSERVER);
+        lab.run(1, OBSERVER, 1, 200);
+        lab.cluster.bytesPerSecond = to -> to == 50 ? 8_000 : 0;
+
+        lab.cluster.start(50, 1, 2, 3);
+
+        assertThat(lab.run(5, 50, 1, 200).pauseMillisMax()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, 2", "2, 2", "2, 1"})
+    void transferFinishesAndTheSlowNodeStaysClose(int slow, int target) {
+        lab.importer = OTHER_OBSERVER;
+        lab.slowDown(slow);
+        lab.runImport(3, slow);
+
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(target));
+        lab.runImport(1.5, slow);
+
+        assertThat(lab.cluster.node(LEADER).transferred).last().isEqualTo(target + " leads");
+        assertThat(lab.runImport(5, slow).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
+    }
+
+    @Test
+    void requestedTransferLeavesNoWorkingNodeBehind() {
+        lab.slowDown(OBSERVER);
+        lab.runImport(3, OBSERVER);
+        Zxid end = lab.cluster.node(LEADER).peer.status().last();
+
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
+        lab.cluster.runUntil(() -> lab.cluster.leader() != lab.cluster.node(LEADER));
+
+        assertThat(lab.cluster.node(OBSERVER).peer.status().last()).isEqualTo(end);
+    }
+
+    @Test
+    void newLeaderWaitsForASlowNodeThatArrivesLate() {
+        lab.importer = 1;
+        lab.slowDown(OBSERVER);
+        lab.runImport(5, OBSERVER);
+
+        lab.cluster.stop(LEADER);
+
+        assertThat(lab.runImport(8, OBSERVER).lagRecordsMax()).isLessThanOrEqualTo(2 * LAG_RECORDS_MAX);
+        assertThat(lab.lagOf(OBSERVER)).isLessThanOrEqualTo(LAG_RECORDS_MAX);
+    }
+
+    @Test
+    void stoppingLeaderHandsOverAlthoughAllNodesAreSlow() {
+        lab.importer = OBSERVER;
+        lab.slowDown(1, 2, OBSERVER, OTHER_OBSERVER);
+        lab.runImport(3, OBSERVER);
+
+        lab.cluster.node(LEADER).peer.leave();
+        lab.cluster.runUntil(lab.cluster.node(LEADER).peer::hasLeft);
+
+        assertThat(lab.cluster.node(LEADER).reasons).contains(Reason.HANDED_OVER);
+    }
+
+    @Test
+    void voterChangeFinishesWhileTheLeaderWaits() {
+        lab.cluster.start(4, 1, 2, 3, 4);
+        lab.cluster.runRounds(200);
+        lab.slowDown(1, 2, 4, OBSERVER);
+        lab.runImport(3, OBSERVER);
+
+        TestChange change = lab.cluster.node(LEADER).change(ids(4), ids(1), true);
+        lab.runImport(2.9, OBSERVER);
+
+        assertThat(change.outcome()).isInstanceOf(ChangeOutcome.Applied.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, OTHER_OBSERVER})
+    void leaderNamesTheSlowNodeAfterTenSecondsAndForgetsItLater(int slow) {
+        lab.slowDown(slow);
+        lab.runImport(9.5, slow);
+        assertThat(lab.paceSetter()).isNull();
+
+        lab.runImport(1.5, slow);
+        assertThat(lab.paceSetter()).isEqualTo(PeerId.of(slow));
+
+        lab.slowDown();
+        lab.runImport(11, slow);
+        assertThat(lab.paceSetter()).isNull();
+    }
+
+    @Test
+    void leaderNamesNoNodeForShortWaits() {
+        for (int seconds : List.of(6, 1, 1, 1)) {
+            lab.slowDown(OBSERVER);
+            lab.runImport(seconds, OBSERVER);
+            lab.slowDown();
+            for (int i = 0; i < 5; i++) {
+                lab.runImport(1, OBSERVER);
+                assertThat(lab.paceSetter()).isNull();
+            }
+        }
+    }
+}

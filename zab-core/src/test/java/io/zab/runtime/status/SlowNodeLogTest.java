@@ -1,0 +1,25 @@
+package io.zab.runtime.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SlowNodeLogTest {
+    @Test
+    void warningRepeatsAtMostOnceAMinuteEvenIfTheNodeChanges() {
+        List<String> warnings = new ArrayList<>();
+        SlowNodeLog log = new SlowNodeLog(warnings::add);
+
+        for (int second = 0; second < 200; second++) {
+            log.update(second < 10 || second > 100 ? null : PeerId.of(second), TimeUnit.SECONDS.toNanos(second));
+        }
+
+        assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("zab.wait-for-slow-nodes"));
+        assertThat(warnings.get(0)).startsWith("peer 10 has set the pace");
+        assertThat(warnings.get(1)).startsWith("peer 70 has set the pace");
+    }
+}
