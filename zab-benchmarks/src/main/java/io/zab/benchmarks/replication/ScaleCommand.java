@@ -7,13 +7,13 @@ import io.zab.benchmarks.support.Runner;
 import io.zab.benchmarks.support.Subcommand;
 import io.zab.benchmarks.support.WarmUp;
 import io.zab.benchmarks.voter.Product;
+import io.zab.benchmarks.voter.VoterJvm;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -82,6 +82,9 @@ public final class ScaleCommand extends Subcommand {
                     + " the other cores.")
     private @Nullable String observerCores;
 
+    @Option(names = "--wait-for-slow-nodes", description = "Turns this setting on in zab's voters.")
+    private boolean waitForSlowNodes;
+
     @Option(names = "--timeline", description = "Print the events after each kill.")
     boolean timeline;
 
@@ -101,8 +104,11 @@ public final class ScaleCommand extends Subcommand {
         DataDirectory observerData =
                 observerDirectory == null ? data : new DataDirectory(commandLine, "--observer-dir", observerDirectory);
         List<String> launcher = observerCores == null ? List.of() : List.of("taskset", "--cpu-list", observerCores);
-        List<String> options =
-                Stream.concat(JVM_OPTIONS.stream(), jvmOptions.stream()).toList();
+        List<String> options = new ArrayList<>(JVM_OPTIONS);
+        options.addAll(jvmOptions);
+        if (waitForSlowNodes) {
+            options.add("-D" + VoterJvm.WAIT_PROPERTY + "=true");
+        }
         PrintWriter progress = commandLine.getErr();
         List<ScaleRun.Result> results = new ArrayList<>();
         Runner runner = new Runner(progress);

@@ -52,6 +52,9 @@ final class ScaleRun {
         /** The time from the end of {@link #loaded} until every observer had applied it. */
         final List<Double> loadedCatchUpMillis = new ArrayList<>();
 
+        /** The rate of {@link #loaded} if that time counts too. */
+        final List<Double> sustainedPerSecond = new ArrayList<>();
+
         final List<WriteCost> lone = new ArrayList<>();
         final List<WriteCost> random = new ArrayList<>();
 
@@ -148,8 +151,12 @@ final class ScaleRun {
     }
 
     private void measureThroughput() throws Exception {
-        result.loaded.add(load(IN_FLIGHT, plan.timing()));
-        result.loadedCatchUpMillis.add(awaitObservers());
+        Throughput loaded = load(IN_FLIGHT, plan.timing());
+        double catchUpMillis = awaitObservers();
+        long loadMillis = plan.timing().warmUp().plus(plan.timing().measured()).toMillis();
+        result.loaded.add(loaded);
+        result.loadedCatchUpMillis.add(catchUpMillis);
+        result.sustainedPerSecond.add(loaded.perSecond() * loadMillis / (loadMillis + catchUpMillis));
         if (result.subject.observers() > 0) {
             // No warm-up, because the leader soon drops a stalled observer.
             observers.first().pause();

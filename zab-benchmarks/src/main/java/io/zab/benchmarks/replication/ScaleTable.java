@@ -17,7 +17,7 @@ final class ScaleTable {
     private static final String THROUGHPUT_HEADER = """
             System | Observers | Leader CPU per write, 1 in flight, &micro;s | The same, %1$d in flight | \
             Writes per second, %1$d in flight (p99.9, ms) | The same, one observer stalled | Catch-up, ms | \
-            Failover, ms (maximum) | Errors""".formatted(ScaleRun.IN_FLIGHT);
+            Sustained writes per second | Failover, ms (maximum) | Errors""".formatted(ScaleRun.IN_FLIGHT);
     private static final String COST_HEADER = """
             System | Observers | Lone write, ms (p99) | Leader CPU, &micro;s | Messages per observer | \
             Random write, %d per second, ms (p99) | Leader CPU, &micro;s | Catch-up, ms | \
@@ -38,6 +38,7 @@ final class ScaleTable {
                         figures(result.loaded, Throughput::perSecond, Throughput::p999Millis),
                         figures(result.stalled, Throughput::perSecond, Throughput::p999Millis),
                         catchUp(result, result.loadedCatchUpMillis),
+                        figure(result.sustainedPerSecond, Double::doubleValue),
                         failover(result.kills),
                         String.valueOf(errors(result)));
             }

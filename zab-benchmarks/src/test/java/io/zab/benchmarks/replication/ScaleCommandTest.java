@@ -25,10 +25,11 @@ class ScaleCommandTest {
         ScaleRun.Result alone = throughput(0);
         ScaleRun.Result observed = throughput(5);
         observed.stalled.add(new Throughput(9_500, 5, 45, 24, 2, null));
+        observed.sustainedPerSecond.add(8_900.0);
 
         assertThat(ScaleTable.markdown(List.of(alone, observed)))
-                .contains("| zab | 0 | 300 | 25 | 9,000 (40) | - | - | 70 (200) | 4 |")
-                .contains("| zab | 5 | 300 | 25 | 9,000 (40) | 9,500 (45) | 12 | 70 (200) | 6 |")
+                .contains("| zab | 0 | 300 | 25 | 9,000 (40) | - | - | - | 70 (200) | 4 |")
+                .contains("| zab | 5 | 300 | 25 | 9,000 (40) | 9,500 (45) | 12 | 8,900 | 70 (200) | 6 |")
                 .doesNotContain("Lone write");
     }
 
@@ -62,7 +63,7 @@ class ScaleCommandTest {
     @Test
     @Tag("long")
     void measuresEachSystemWithObservers() {
-        int status = runBriefly("--observers=2", "--kills=1", "--warmup=0.1", "--seconds=0.1");
+        int status = runBriefly("--observers=2", "--wait-for-slow-nodes", "--kills=1", "--warmup=0.1", "--seconds=0.1");
 
         assertThat(status).as(err.toString()).isZero();
         for (String system : List.of("zab", "ZooKeeper, tuned")) {
