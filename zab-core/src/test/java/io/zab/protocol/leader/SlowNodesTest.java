@@ -156,15 +156,19 @@ class SlowNodesTest {
 
     /** A short log is sent at once, and lies within the lead. */
     @ParameterizedTest
-    @ValueSource(doubles = {0.15, 3})
+    @ValueSource(doubles = {0.04, 3})
     void nodeThatCatchesUpAfterItsStartDelaysNoWrite(double secondsOfLog) {
         lab.runImport(secondsOfLog, OBSERVER);
-        lab.run(1, OBSERVER, 1, 200);
-        lab.cluster.bytesPerSecond = to -> to == 50 ? 8_000 : 0;
+        lab.cluster.runRounds(100);
+        lab.cluster.bytesPerSecond = to -> to == 50 ? 2_500 : 0;
 
         lab.cluster.start(50, 1, 2, 3);
 
-        assertThat(lab.run(5, 50, 1, 200).pauseMillisMax()).isEqualTo(10);
+        for (int i = 0; i < 50; i++) {
+            LocalCluster.TextRequest write = lab.cluster.node(LEADER).propose("x");
+            lab.cluster.runRounds(10);
+            assertThat(write.result).isInstanceOf(Zxid.class);
+        }
     }
 
     @ParameterizedTest
@@ -209,7 +213,7 @@ class SlowNodesTest {
     void stoppingLeaderHandsOverAlthoughAllNodesAreSlow() {
         lab.importer = OBSERVER;
         lab.slowDown(1, 2, OBSERVER, OTHER_OBSERVER);
-        lab.runImport(3, OBSERVER);
+        lab.run(3, OBSERVER, 9_000, 10);
 
         lab.cluster.node(LEADER).peer.leave();
         lab.cluster.runUntil(lab.cluster.node(LEADER).peer::hasLeft);

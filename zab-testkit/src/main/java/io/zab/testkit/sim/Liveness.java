@@ -67,7 +67,7 @@ final class Liveness {
         if (restartCorrupt() && !runUntilIdle(until)) {
             return;
         }
-        if (isServed(until) && awaitEarlierTransfer(until)) {
+        if (isServed(until) && isServedBesideFailedNodes(until) && awaitEarlierTransfer(until)) {
             checkStability(until);
         }
     }
@@ -143,6 +143,23 @@ final class Liveness {
                     "some of the requests " + requests + " or reads " + reads + " did not succeed");
         }
         return true;
+    }
+
+    /**
+     * Repeats that check once a failed node's acknowledgement of the last requests is overdue. Only then would a leader that waits for
+     * slow nodes wait for it (rule L14). Returns false if the run ends first.
+     */
+    private boolean isServedBesideFailedNodes(long until) {
+        if (!options.waitsForSlowNodes || healthyQuorum.isAll()) {
+            return true;
+        }
+        long overdue = simulation.now() + 2 * timeout;
+        while (simulation.now() < overdue) {
+            if (!simulation.stepLiveness(until)) {
+                return false;
+            }
+        }
+        return runUntilIdle(until) && isServed(until);
     }
 
     /**

@@ -32,6 +32,7 @@ class PeerCallsTest {
             entry("announce", "It only repeats a notification, for the status of the other followers."),
             entry("storedByOthers", "It is a query that leaves the peer unchanged."),
             entry("blockedPeers", "It is a query that leaves the peer unchanged."),
+            entry("paceSetter", "It is a query that leaves the peer unchanged."),
             entry("heardByOthers", "It is a query that leaves the peer unchanged."),
             entry("describeTransfers", "It only formats the progress of snapshots."));
 
