@@ -77,15 +77,17 @@ final class SlowNodes {
     }
 
     /**
-     * The lead is what the leader proposes in half of the timeout at its recent pace, so it starts small and stays small on a slow
-     * link. It includes a second large batch, which keeps the link busy while the slowest node receives the first. It is never much more
-     * than the largest batch, because a link may suddenly become slow.
+     * The lead is a little more than the largest batch. A leader that is new or has just waited may have a slow link, so it shortens
+     * the lead to what it proposes in half of the timeout. It still allows a second large batch, which keeps that link busy.
      */
     private boolean exceedsLead() {
         PeerSettings.Limits limits = context.settings.limits();
-        return newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()
-                || (newestBytes >= recentBytes / 2
-                        && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2);
+        if (newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()) {
+            return true;
+        }
+        return (isPacing() || context.protocolNanos() < arrivalsEndAt)
+                && newestBytes >= recentBytes / 2
+                && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2;
     }
 
     void onAcknowledged(FollowerProgress follower) {

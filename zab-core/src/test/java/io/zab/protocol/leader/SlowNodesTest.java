@@ -71,12 +71,17 @@ class SlowNodesTest {
         assertThat(write.result).isInstanceOf(Zxid.class);
     }
 
-    @Test
-    void distantObserverDoesNotSlowSmallWrites() {
-        lab.cluster.delayMillis = (from, to) -> from == OBSERVER || to == OBSERVER ? 100 : 0;
-        lab.run(1, OBSERVER, 10, 200);
+    @ParameterizedTest
+    @CsvSource({"10, 200", "1000, 1"})
+    void distantObserverDoesNotSlowSmallOrLoneWritesFromTheirStart(int bytes, int inFlight) {
+        List<Integer> written = Stream.of(lab, new ImportLab(/* waitsForSlowNodes= */ false))
+                .map(each -> {
+                    each.cluster.delayMillis = (from, to) -> from == OBSERVER || to == OBSERVER ? 100 : 0;
+                    return each.run(3, OBSERVER, bytes, inFlight).written();
+                })
+                .toList();
 
-        assertThat(lab.run(10, OBSERVER, 10, 200).pauseMillisMax()).isEqualTo(10);
+        assertThat(written.get(0)).isEqualTo(written.get(1));
     }
 
     enum Failure {
