@@ -18,6 +18,9 @@ public final class Hearing {
     private long now;
     private long clock;
 
+    /** When this process was first found to lead without a majority, or -1 if it had one. */
+    private long withoutMajoritySince = -1;
+
     /** Creates the tracker for a new process that has heard from no peer. Peers are numbered from 1 to {@code size}. */
     public Hearing(int self, int size, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
         this.self = self;
@@ -43,6 +46,18 @@ public final class Hearing {
             }
             heard[from.value()] = now;
         }
+    }
+
+    /**
+     * Records whether this leader has heard a majority, and returns whether it must have noticed that it has not. A configuration that
+     * adds a silent voter ends the majority at once, and the leader notices that only in its next check.
+     */
+    public boolean mustHaveSteppedDown(boolean heardMajority) {
+        if (heardMajority || withoutMajoritySince < 0) {
+            withoutMajoritySince = heardMajority ? -1 : now;
+            return false;
+        }
+        return now - withoutMajoritySince > heartbeat / 10;
     }
 
     /** Returns the number of peers heard from within the leader timeout, including this one. */

@@ -18,7 +18,8 @@ final class LeaderHearsAQuorum extends Predicate {
     public void leads(ModelPeer leader, Hearing hearing, long epochRecordsMax) {
         Set<PeerId> lately = hearing.peersHeardLately();
         check(
-                model().isMajority(lately, leader.submitted().tip()),
+                !hearing.mustHaveSteppedDown(
+                        model().isMajority(lately, leader.submitted().tip())),
                 "%s keeps leading, but recently heard only from peers %s",
                 leader,
                 lately);
