@@ -19,7 +19,8 @@ public interface DriverControl {
 
     /**
      * Makes the node treat a cut like any other poor link, unless the application has asked for transfers on poor links. A test
-     * that cuts a link for a few seconds usually wants a follower to fall behind, and the leader to stay.
+     * that cuts a link for a few seconds usually wants a follower to fall behind, and the leader to stay. If the application has asked,
+     * a cut counts as early as with the default follower timeout, because a test cluster raises that only to survive stalls.
      */
     default void gradeCutsSlowlyByDefault() {}
 

@@ -201,6 +201,10 @@ public final class LocalCluster {
             ArrayDeque<Delayed> queue = lane.getValue();
             int from = lane.getKey().get(0).value();
             int to = lane.getKey().get(1).value();
+            if (!queue.isEmpty() && bytesPerSecond.applyAsInt(to) > 0 && !paused.test(to) && !stalled.has(from, to)) {
+                // A transport also reports the parts of a message.
+                node(to).peer.heard(PeerId.of(from), node(to).linked.getOrDefault(PeerId.of(from), 0L));
+            }
             while (!queue.isEmpty() && queue.getFirst().due() <= now && !paused.test(to) && !stalled.has(from, to)) {
                 queue.removeFirst().delivery().run();
             }

@@ -6,6 +6,7 @@ import io.zab.message.Batch;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.state.Links;
 import io.zab.protocol.state.PeerContext;
+import io.zab.protocol.sync.HistorySender;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,10 @@ final class SlowNodes {
     /** A heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
     private final long timeoutNanos;
 
-    /** Until then, the nodes of the previous leader are still arriving. */
-    private final long arrivalsEndAt;
+    private final long establishedAt;
+
+    /** Whether this leader has gone beyond its first lead. */
+    private boolean hasRunAhead;
 
     /** The newest batches, which together are less than the lead. */
     private final ArrayDeque<Proposed> newest = new ArrayDeque<>();
@@ -60,7 +63,7 @@ final class SlowNodes {
         PeerSettings.Timings timings = context.settings.timings();
         paceSetter = new PaceSetter(timings.heartbeat().toNanos());
         timeoutNanos = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
-        arrivalsEndAt = context.protocolNanos() + timeoutNanos;
+        establishedAt = context.protocolNanos();
     }
 
     void onProposed(Batch batch) {
@@ -85,7 +88,7 @@ final class SlowNodes {
         if (newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()) {
             return true;
         }
-        return (isPacing() || context.protocolNanos() < arrivalsEndAt)
+        return (isPacing() || ageNanos() < timeoutNanos)
                 && newestBytes >= recentBytes / 2
                 && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2;
     }
@@ -97,7 +100,7 @@ final class SlowNodes {
     /** A node that holds the epoch record this early has kept up with the previous leader. */
     void onUpToDate(FollowerProgress follower) {
         onAcknowledged(follower);
-        follower.standing.tracked = context.protocolNanos() < arrivalsEndAt;
+        follower.standing.tracked = !hasRunAhead && ageNanos() < 2 * timeoutNanos;
     }
 
     /** Returns whether a waiting request must go on waiting. */
@@ -132,10 +135,23 @@ final class SlowNodes {
     /** Forwarded requests are no sign of life here, because a node that hears nothing still sends them. */
     private boolean hasFailed(FollowerProgress follower) {
         long now = context.protocolNanos();
+        if (now - follower.standing.acknowledgedAt < timeoutNanos) {
+            return false;
+        }
+        // Heartbeats wait behind a large batch. The node's pings then show that it receives, until it gives up on this
+        // leader.
+        long silenceMax = isConnected(follower.peer)
+                ? context.settings.timings().followerTimeout().toNanos()
+                : timeoutNanos;
         // The disk gets a batch only some time after it was sent, and its report takes time too.
         boolean diskHangs = isAckOverdue(follower) && follower.diskWaitNanos >= timeoutNanos / 2;
-        return now - follower.standing.acknowledgedAt >= timeoutNanos
-                && (now - follower.heartbeatAnsweredAt >= timeoutNanos || diskHangs);
+        long answeredAt = Math.max(follower.standing.acknowledgedAt, follower.heartbeatAnsweredAt);
+        return now - answeredAt >= silenceMax || diskHangs;
+    }
+
+    private boolean isConnected(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        return link != null && context.links.isConnectedBothWays(link, context.protocolNanos());
     }
 
     private boolean isSlow(FollowerProgress follower) {
@@ -148,24 +164,44 @@ final class SlowNodes {
 
     /** A new leader does not exceed the lead before the connected nodes have arrived, or a slow one could never catch up. */
     private boolean awaitsArrivals() {
-        if (required.equals(Zxid.NONE) || context.protocolNanos() >= arrivalsEndAt) {
+        if (hasRunAhead || required.equals(Zxid.NONE)) {
             return false;
         }
-        for (Links.Link link : context.links.all()) {
-            FollowerProgress follower = followers.of(link.peer);
-            boolean copies = follower != null && follower.sender != null && follower.sender.isSendingSnapshot();
-            if ((follower == null || !follower.upToDate)
-                    && !copies
-                    && context.links.isConnectedBothWays(link, context.protocolNanos())) {
-                return true;
-            }
-        }
-        return false;
+        hasRunAhead = context.links.all().stream().noneMatch(link -> isArriving(link.peer));
+        return !hasRunAhead;
     }
 
-    /** Whether the leader has recently waited for any node, and would wait for this one. */
+    /** The more a node has shown that it lacks little, the longer the leader waits for it. */
+    private boolean isArriving(PeerId peer) {
+        FollowerProgress follower = followers.of(peer);
+        HistorySender sender = follower == null ? null : follower.sender;
+        if (!isConnected(peer)
+                || (follower != null && follower.upToDate)
+                || (sender != null && sender.isSendingSnapshot())) {
+            return false;
+        }
+        if (follower == null) {
+            return ageNanos() < context.settings.timings().handOver().toNanos();
+        }
+        boolean hasSentOldLog = sender != null && sender.cursor().epoch() == required.epoch();
+        return ageNanos()
+                < (hasSentOldLog && follower.diskWaitNanos < timeoutNanos / 2 ? 2 * timeoutNanos : timeoutNanos);
+    }
+
+    private long ageNanos() {
+        return context.protocolNanos() - establishedAt;
+    }
+
+    /** Whether this node works, and is behind only as far as the leader allows. */
+    boolean tracks(FollowerProgress follower) {
+        return context.driver.waitsForSlowNodes() && updateTracked(follower);
+    }
+
+    /** Whether the leader tracks this node, and its link or that of another node seems to be full. */
     boolean paces(FollowerProgress follower) {
-        return isPacing() && follower.standing.tracked;
+        long heartbeat = context.settings.timings().heartbeat().toNanos();
+        return tracks(follower)
+                && (isPacing() || (follower.sender != null && follower.sender.unacknowledgedNanos() > heartbeat));
     }
 
     boolean isPacing() {

@@ -609,9 +609,9 @@ public final class Peer {
         return Replicas.blocked(context);
     }
 
-    /** Makes a cut link count as poor only after as many bad periods as any other link (rule L13). */
-    public void gradeCutsSlowly() {
-        context.linkQuality.gradeCutsSlowly();
+    /** Makes a link count as cut after this time instead of the follower timeout, but still only after a period (rule L13). */
+    public void countCutsAfter(long nanos) {
+        context.linkQuality.countCutsAfter(nanos);
     }
 
     /** Returns the voters to which this peer's link is poor (rule L13). */

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rule L14: a leader that waits for slow nodes proposes as fast as the slowest working node receives. */
 class SlowNodesTest {
     private static final int LAG_RECORDS_MAX = LEAD_RECORDS + 10;
+    private static final int LARGE_BYTES = 9_900;
 
     private final ImportLab lab = new ImportLab(/* waitsForSlowNodes= */ true);
 
@@ -58,6 +59,13 @@ class SlowNodesTest {
     void verySlowLinkDoesNotFillWithSmallWrites() {
         lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 2_000 : 0;
         assertThat(lab.run(20, OBSERVER, 1, 1).lagRecordsMax()).isLessThan(40);
+    }
+
+    /** Heartbeats wait behind a record, which takes 0.9 s, as 1 MiB does at 10 Mbit/s. */
+    @Test
+    void nodeThatIsSilentWhileItReceivesALargeRecordHasNotFailed() {
+        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 11_000 : 0;
+        assertThat(lab.run(10, OBSERVER, LARGE_BYTES, 10).lagRecordsMax()).isLessThanOrEqualTo(3);
     }
 
     @Test
@@ -190,6 +198,53 @@ class SlowNodesTest {
         assertThat(lab.runImport(5, slow).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 10})
+    void transferFinishesAlthoughEachRecordTakesLongerThanTheLinkTimeout(int inFlight) {
+        lab.cluster.bytesPerSecond = to -> to == LEADER ? 0 : 17_000;
+        lab.run(3, OBSERVER, LARGE_BYTES, inFlight);
+
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
+        lab.run(3, OBSERVER, LARGE_BYTES, inFlight);
+
+        assertThat(lab.cluster.node(LEADER).transferred).last().isEqualTo("2 leads");
+    }
+
+    @Test
+    void newLeaderWaitsForASlowNodeThatLacksTwoLargeRecords() {
+        lab.importer = 1;
+        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 19_000 : 0;
+        lab.run(3.2, OBSERVER, LARGE_BYTES, 10);
+
+        lab.cluster.stop(LEADER);
+
+        assertThat(lab.run(5, OBSERVER, LARGE_BYTES, 10).lagRecordsMax()).isLessThanOrEqualTo(6);
+    }
+
+    @Test
+    void newLeaderHardlyWaitsForANodeWhoseDiskHasLongHung() {
+        lab.importer = 1;
+        Failure.HANGING_DISK.begin(lab, OBSERVER);
+        lab.runImport(3, OBSERVER);
+
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
+
+        assertThat(lab.runImport(3, OBSERVER).pauseMillisMax()).isLessThanOrEqualTo(300);
+    }
+
+    @Test
+    void nodeThatArrivesAfterANewLeaderHasRunAheadDelaysNoWrite() {
+        lab.importer = 1;
+        lab.cluster.stop(OBSERVER);
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
+        lab.runImport(0.6, OBSERVER);
+
+        lab.slowDown(50);
+        lab.cluster.start(50, 1, 2, 3);
+
+        assertThat(lab.runImport(3, 50).pauseMillisMax()).isEqualTo(10);
+    }
+
     @Test
     void requestedTransferLeavesNoWorkingNodeBehind() {
         lab.slowDown(OBSERVER);
@@ -218,7 +273,7 @@ class SlowNodesTest {
     void stoppingLeaderHandsOverAlthoughAllNodesAreSlow() {
         lab.importer = OBSERVER;
         lab.slowDown(1, 2, OBSERVER, OTHER_OBSERVER);
-        lab.run(3, OBSERVER, 9_000, 10);
+        lab.run(3, OBSERVER, LARGE_BYTES, 10);
 
         lab.cluster.node(LEADER).peer.leave();
         lab.cluster.runUntil(lab.cluster.node(LEADER).peer::hasLeft);

@@ -19,7 +19,7 @@ final class RolePeriod {
     boolean established;
     /** For a leader: whether it has paused new requests so that a transfer target can catch up. */
     boolean isTransferring;
-    /** For a leader: whether it has had a poor link or a request for a transfer. Only those lengthen the steps (rule L13). */
+    /** For a leader: whether it waits for slow nodes, or has had a poor link or a request. Only those lengthen a transfer (rules L13, L14). */
     boolean mayTransferSlowly;
     /** For a looking peer: whether its log writes have finished, so that it takes part in the election. */
     boolean isElecting;
