@@ -25,7 +25,7 @@ public final class SlowNodeLog {
         warnedAt = now;
         warnings.accept(
                 "peer " + paceSetter + " has set the pace of all writes for 10 s, because it receives the log most"
-                        + " slowly and zab.wait-for-slow-nodes is on. If no import is running, check that peer's link, disk and"
-                        + " CPU, and this node's link, or stop that peer");
+                        + " slowly and zab.wait-for-slow-nodes is on. That is normal if an import fills this node's link. Otherwise"
+                        + " check that peer's link, disk and CPU");
     }
 }
