@@ -90,7 +90,7 @@ final class FollowerProgress {
 
     long heartbeatAnsweredAt;
 
-    final SlowNodes.Standing standing = new SlowNodes.Standing();
+    final SlowNodes.Tracking tracking = new SlowNodes.Tracking();
 
     /** The first heartbeat sent in this session, or 0 if none was. */
     private long heartbeatFirst;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowNodes {
     /** This rule's state for one session. */
-    static final class Standing {
+    static final class Tracking {
         private boolean tracked;
         private long acknowledgedAt;
 
@@ -94,13 +94,13 @@ final class SlowNodes {
     }
 
     void onAcknowledged(FollowerProgress follower) {
-        follower.standing.acknowledgedAt = context.protocolNanos();
+        follower.tracking.acknowledgedAt = context.protocolNanos();
     }
 
     /** A node that holds the epoch record this early has kept up with the previous leader. */
     void onUpToDate(FollowerProgress follower) {
         onAcknowledged(follower);
-        follower.standing.tracked = !hasRunAhead && ageNanos() < 2 * timeoutNanos;
+        follower.tracking.tracked = !hasRunAhead && ageNanos() < 2 * timeoutNanos;
     }
 
     /** Returns whether a waiting request must go on waiting. */
@@ -119,33 +119,32 @@ final class SlowNodes {
 
     /** Returns whether the leader waits for this node whenever it is slow. */
     private boolean updateTracked(FollowerProgress follower) {
-        Standing standing = follower.standing;
+        Tracking tracking = follower.tracking;
         if (!follower.upToDate || hasFailed(follower)) {
-            standing.tracked = false;
-        } else if (!standing.tracked) {
-            if (context.protocolNanos() >= standing.targetExpiresAt) {
-                standing.target = context.history.committed();
-                standing.targetExpiresAt = context.protocolNanos() + timeoutNanos;
+            tracking.tracked = false;
+        } else if (!tracking.tracked) {
+            if (context.protocolNanos() >= tracking.targetExpiresAt) {
+                tracking.target = context.history.committed();
+                tracking.targetExpiresAt = context.protocolNanos() + timeoutNanos;
             }
-            standing.tracked = !follower.match.isBefore(standing.target) && !isSlow(follower);
+            tracking.tracked = !follower.match.isBefore(tracking.target) && !isSlow(follower);
         }
-        return standing.tracked;
+        return tracking.tracked;
     }
 
     /** Forwarded requests are no sign of life here, because a node that hears nothing still sends them. */
     private boolean hasFailed(FollowerProgress follower) {
         long now = context.protocolNanos();
-        if (now - follower.standing.acknowledgedAt < timeoutNanos) {
+        if (now - follower.tracking.acknowledgedAt < timeoutNanos) {
             return false;
         }
-        // Heartbeats wait behind a large batch. The node's pings then show that it receives, until it gives up on this
-        // leader.
+        // Heartbeats wait behind a large batch. The node's pings then show that it receives.
         long silenceMax = isConnected(follower.peer)
                 ? context.settings.timings().followerTimeout().toNanos()
                 : timeoutNanos;
         // The disk gets a batch only some time after it was sent, and its report takes time too.
         boolean diskHangs = isAckOverdue(follower) && follower.diskWaitNanos >= timeoutNanos / 2;
-        long answeredAt = Math.max(follower.standing.acknowledgedAt, follower.heartbeatAnsweredAt);
+        long answeredAt = Math.max(follower.tracking.acknowledgedAt, follower.heartbeatAnsweredAt);
         return now - answeredAt >= silenceMax || diskHangs;
     }
 
