@@ -53,7 +53,7 @@ final class SlowNodes {
     private Zxid required = Zxid.NONE;
 
     /** About the bytes proposed within the timeout before {@link #proposedAt}, as a decaying sum. */
-    private double recentBytes;
+    private long recentBytes;
 
     private long proposedAt;
 
@@ -68,8 +68,8 @@ final class SlowNodes {
 
     void onProposed(Batch batch) {
         int bytes = context.settings.limits().weigh(batch);
-        recentBytes =
-                bytes + recentBytes * Math.max(0, 1 - (double) (context.protocolNanos() - proposedAt) / timeoutNanos);
+        double decayed = Math.min(1, (double) (context.protocolNanos() - proposedAt) / timeoutNanos);
+        recentBytes += bytes - Math.round(recentBytes * decayed);
         proposedAt = context.protocolNanos();
         newest.addLast(new Proposed(batch.last(), bytes));
         newestBytes += bytes;
