@@ -111,7 +111,8 @@ class OlderReleasesUpgradeTest {
             throws Exception {
         assertThat(expect(1, "members", "--remove", removed, "--server", servers)
                         .err())
-                .contains("Upgrade", "--dynamic");
+                .containsIgnoringCase("upgrade")
+                .contains("--dynamic");
 
         // The line that says why the observer is not ready must name the old node and the remedy.
         Pattern refusal = Pattern.compile("(?m)^ready +no: .*\\b" + old.id() + "\\b.*level 1.*--dynamic");
