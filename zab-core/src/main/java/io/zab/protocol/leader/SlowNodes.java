@@ -4,9 +4,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.protocol.PeerSettings;
-import io.zab.protocol.state.Links;
 import io.zab.protocol.state.PeerContext;
-import io.zab.protocol.sync.HistorySender;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +37,7 @@ final class SlowNodes {
     /** A heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
     private final long timeoutNanos;
 
-    private final long establishedAt;
-
-    /** Whether this leader has gone beyond its first lead. */
-    private boolean hasRunAhead;
+    private final Arrivals arrivals;
 
     /** The newest batches, which together are less than the lead. */
     private final ArrayDeque<Proposed> newest = new ArrayDeque<>();
@@ -63,7 +58,7 @@ final class SlowNodes {
         PeerSettings.Timings timings = context.settings.timings();
         paceSetter = new PaceSetter(timings.heartbeat().toNanos());
         timeoutNanos = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
-        establishedAt = context.protocolNanos();
+        arrivals = new Arrivals(context, followers, timeoutNanos);
     }
 
     void onProposed(Batch batch) {
@@ -88,7 +83,7 @@ final class SlowNodes {
         if (newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()) {
             return true;
         }
-        return (isPacing() || ageNanos() < timeoutNanos)
+        return (isPacing() || arrivals.leaderAgeNanos() < timeoutNanos)
                 && newestBytes >= recentBytes / 2
                 && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2;
     }
@@ -100,7 +95,7 @@ final class SlowNodes {
     /** A node that holds the epoch record this early has kept up with the previous leader. */
     void onUpToDate(FollowerProgress follower) {
         onAcknowledged(follower);
-        follower.tracking.tracked = !hasRunAhead && ageNanos() < 2 * timeoutNanos;
+        follower.tracking.tracked = arrivals.isInTime();
     }
 
     /** Returns whether a waiting request must go on waiting. */
@@ -114,7 +109,7 @@ final class SlowNodes {
             }
         }
         paceSetter.record(slowest == null ? null : slowest.peer, context.protocolNanos());
-        return slowest != null || awaitsArrivals();
+        return slowest != null || arrivals.holdsBack(required);
     }
 
     /** Returns whether the leader waits for this node whenever it is slow. */
@@ -139,7 +134,7 @@ final class SlowNodes {
             return false;
         }
         // Heartbeats wait behind a large batch. The node's pings then show that it receives.
-        long silenceMax = isConnected(follower.peer)
+        long silenceMax = context.links.isConnectedBothWays(follower.peer, now)
                 ? context.settings.timings().followerTimeout().toNanos()
                 : timeoutNanos;
         // The disk gets a batch only some time after it was sent, and its report takes time too.
@@ -148,47 +143,12 @@ final class SlowNodes {
         return now - answeredAt >= silenceMax || diskHangs;
     }
 
-    private boolean isConnected(PeerId peer) {
-        Links.Link link = context.links.to(peer);
-        return link != null && context.links.isConnectedBothWays(link, context.protocolNanos());
-    }
-
     private boolean isSlow(FollowerProgress follower) {
         return follower.match.isBefore(required) || isAckOverdue(follower);
     }
 
     private boolean isAckOverdue(FollowerProgress follower) {
         return follower.sender != null && follower.sender.unacknowledgedNanos() >= timeoutNanos;
-    }
-
-    /** A new leader does not exceed the lead before the connected nodes have arrived, or a slow one could never catch up. */
-    private boolean awaitsArrivals() {
-        if (hasRunAhead || required.equals(Zxid.NONE)) {
-            return false;
-        }
-        hasRunAhead = context.links.all().stream().noneMatch(link -> isArriving(link.peer));
-        return !hasRunAhead;
-    }
-
-    /** The more a node has shown that it lacks little, the longer the leader waits for it. */
-    private boolean isArriving(PeerId peer) {
-        FollowerProgress follower = followers.of(peer);
-        HistorySender sender = follower == null ? null : follower.sender;
-        if (!isConnected(peer)
-                || (follower != null && follower.upToDate)
-                || (sender != null && sender.isSendingSnapshot())) {
-            return false;
-        }
-        if (follower == null) {
-            return ageNanos() < context.settings.timings().handOver().toNanos();
-        }
-        boolean hasSentOldLog = sender != null && sender.cursor().epoch() == required.epoch();
-        return ageNanos()
-                < (hasSentOldLog && follower.diskWaitNanos < timeoutNanos / 2 ? 2 * timeoutNanos : timeoutNanos);
-    }
-
-    private long ageNanos() {
-        return context.protocolNanos() - establishedAt;
     }
 
     /** Whether this node works, and is behind only as far as the leader allows. */

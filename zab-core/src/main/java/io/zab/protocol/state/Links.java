@@ -256,4 +256,10 @@ public final class Links {
         return now - link.lastHeard <= timeoutNanos
                 && (link.heardByRemote == null || link.heardByRemote.contains(self));
     }
+
+    /** Returns false for a peer without a link. */
+    public boolean isConnectedBothWays(PeerId peer, long now) {
+        Link link = to(peer);
+        return link != null && isConnectedBothWays(link, now);
+    }
 }
