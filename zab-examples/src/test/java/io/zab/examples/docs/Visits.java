@@ -39,7 +39,8 @@ public class Visits implements TypedStateMachine<Long, Long> {
         try (var transport = NettyTransport.plaintext();
                 var node = builder.transport(transport).start()) {
             node.awaitReady(Duration.ofMinutes(5));
-            while (System.in.read() >= 0) { // press Enter
+            System.out.println("ready: press Enter");
+            while (System.in.read() >= 0) {
                 System.out.println("total " + visits.propose(1L).get());
             }
         }
