@@ -167,7 +167,7 @@ public final class ZabNodeBuilder {
      * default, so an import that fills the network can leave nodes so far behind that they lose their locks. Set it on every voter.
      *
      * <p>The slowest working node then sets the pace of all writes. A node that fails delays them once, by at most the leader
-     * timeout, and the leader does not wait for a node that is still catching up.
+     * timeout. Only a new leader waits for a node that is still catching up, for at most twice that time.
      *
      * @return this builder
      */

@@ -37,6 +37,9 @@ final class SlowNodes {
     /** A heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
     private final long timeoutNanos;
 
+    /** Whether the timeout leaves a node time to report a dead link or a hanging disk. With the default timeouts it does. */
+    private final boolean awaitsReports;
+
     private final Arrivals arrivals;
 
     /** The newest batches, which together are less than the lead. */
@@ -58,6 +61,7 @@ final class SlowNodes {
         PeerSettings.Timings timings = context.settings.timings();
         paceSetter = new PaceSetter(timings.heartbeat().toNanos());
         timeoutNanos = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
+        awaitsReports = timings.linkTimeout().plus(timings.heartbeat()).toNanos() <= timeoutNanos;
         arrivals = new Arrivals(context, followers, timeoutNanos);
     }
 
@@ -134,11 +138,11 @@ final class SlowNodes {
             return false;
         }
         // Heartbeats wait behind a large batch. The node's pings then show that it receives.
-        long silenceMax = context.links.isConnectedBothWays(follower.peer, now)
+        long silenceMax = awaitsReports && context.links.isConnectedBothWays(follower.peer, now)
                 ? context.settings.timings().followerTimeout().toNanos()
                 : timeoutNanos;
         // The disk gets a batch only some time after it was sent, and its report takes time too.
-        boolean diskHangs = isAckOverdue(follower) && follower.diskWaitNanos >= timeoutNanos / 2;
+        boolean diskHangs = isAckOverdue(follower) && (!awaitsReports || follower.diskWaitNanos >= timeoutNanos / 2);
         long answeredAt = Math.max(follower.tracking.acknowledgedAt, follower.heartbeatAnsweredAt);
         return now - answeredAt >= silenceMax || diskHangs;
     }

@@ -34,6 +34,10 @@ final class ImportLab {
     int importer = LEADER;
 
     ImportLab(boolean waitsForSlowNodes) {
+        this(waitsForSlowNodes, LEADER_TIMEOUT_MILLIS);
+    }
+
+    ImportLab(boolean waitsForSlowNodes, int leaderTimeoutMillis) {
         var driver = new DriverSettings(
                 /* groupsCommits= */ false,
                 () -> Zxid.NONE,
@@ -46,7 +50,7 @@ final class ImportLab {
         var timings = new PeerSettings.Timings(
                 Duration.ofMillis(100),
                 Duration.ofSeconds(1),
-                Duration.ofMillis(LEADER_TIMEOUT_MILLIS),
+                Duration.ofMillis(leaderTimeoutMillis),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),

@@ -129,6 +129,20 @@ class SlowNodesTest {
         assertThat(run.written()).isGreaterThan(500);
     }
 
+    @ParameterizedTest
+    @MethodSource("failures")
+    void failedNodeDelaysAnImportByAtMostAShortLeaderTimeoutToo(Failure failure, int node) {
+        for (int leaderTimeoutMillis = 400; leaderTimeoutMillis <= 800; leaderTimeoutMillis += 100) {
+            var hasty = new ImportLab(/* waitsForSlowNodes= */ true, leaderTimeoutMillis);
+            hasty.slowDown(node);
+            assertThat(hasty.runImport(4, node).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
+
+            failure.begin(hasty, node);
+
+            assertThat(hasty.runImport(2, node).pauseMillisMax()).isLessThanOrEqualTo(leaderTimeoutMillis);
+        }
+    }
+
     @Test
     void requestsOfADeafNodeDoNotCountAsAnswers() {
         lab.runImport(1, OBSERVER);
