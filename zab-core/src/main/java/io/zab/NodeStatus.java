@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param appliedZxid the last record that this node has applied; during startup, the zxid of the snapshot being
  *     restored
  * @param ready whether this node is serving requests
- * @param counts see {@link #voter()}
+ * @param voter whether this node's data directory counts towards quorums; false on a learner and on an observer
  * @param quarantine the folder inside the data directory that holds this node's earlier files if they were found
  *     corrupt or rolled back, such as {@code quarantine/1}; otherwise null. The node fetches its state again from the
  *     others. The files may be deleted once {@link #voter()} is true; deleting them does not clear this value
- * @param formed see {@link #bootstrapped()}
- * @param missing see {@link #notReadyReason()}
+ * @param bootstrapped whether the cluster has been bootstrapped, as far as this node knows
+ * @param notReadyReason a sentence that explains why this node is not ready, or null if it is ready
  * @param outstandingRequests the number of proposals and reads that count towards
  *     {@link ZabNodeBuilder#outstandingMax}: those not yet completed, plus proposals that missed their deadline but may
  *     still be applied
@@ -53,10 +53,10 @@ public record NodeStatus(
         Zxid committedZxid,
         Zxid appliedZxid,
         boolean ready,
-        boolean counts,
+        boolean voter,
         @Nullable String quarantine,
-        boolean formed,
-        @Nullable String missing,
+        boolean bootstrapped,
+        @Nullable String notReadyReason,
         int outstandingRequests,
         long outstandingBytes,
         long syncs,
@@ -72,54 +72,6 @@ public record NodeStatus(
         failoverSteps = List.copyOf(failoverSteps);
     }
 
-    /** Returns whether this node's data directory counts towards quorums. False on a learner and on an observer. */
-    public boolean voter() {
-        return counts;
-    }
-
-    /**
-     * Returns the same as {@link #voter()}.
-     *
-     * @deprecated use {@link #voter()}
-     */
-    @Deprecated
-    @Override
-    public boolean counts() {
-        return counts;
-    }
-
-    /** Returns whether the cluster has been bootstrapped, as far as this node knows. */
-    public boolean bootstrapped() {
-        return formed;
-    }
-
-    /**
-     * Returns the same as {@link #bootstrapped()}.
-     *
-     * @deprecated use {@link #bootstrapped()}
-     */
-    @Deprecated
-    @Override
-    public boolean formed() {
-        return formed;
-    }
-
-    /** Returns a sentence that explains why this node is not ready, or null if it is ready. */
-    public @Nullable String notReadyReason() {
-        return missing;
-    }
-
-    /**
-     * Returns the same as {@link #notReadyReason()}.
-     *
-     * @deprecated use {@link #notReadyReason()}
-     */
-    @Deprecated
-    @Override
-    public @Nullable String missing() {
-        return missing;
-    }
-
     /**
      * What this node knows about another node.
      *
@@ -127,52 +79,18 @@ public record NodeStatus(
      * @param connected whether this node has a connection to it; false once this node has stopped
      * @param lastContact the time since this node last heard from it, or null if it is not connected
      * @param acknowledged on the leader, the last zxid that the other node has stored durably; null on other nodes
-     * @param counts see {@link #voter()}
+     * @param voter on the leader, whether the other node is a voting member; always true on other nodes
      * @param diskWait how long the other node's oldest pending disk write had been waiting at its last report. Only the
      *     leader and its followers exchange these reports; null if the other node does not report to this one
-     * @param trouble see {@link #error()}
+     * @param error why the other node is unreachable, or was rejected and not accepted since, or that the link to it is
+     *     {@linkplain ClusterAdmin#poorLinks poor}; otherwise null
      */
     public record Peer(
             PeerId id,
             boolean connected,
             @Nullable Duration lastContact,
             @Nullable Zxid acknowledged,
-            boolean counts,
+            boolean voter,
             @Nullable Duration diskWait,
-            @Nullable String trouble) {
-        /** On the leader, returns whether the other node is a voting member. Always true on other nodes. */
-        public boolean voter() {
-            return counts;
-        }
-
-        /**
-         * Returns the same as {@link #voter()}.
-         *
-         * @deprecated use {@link #voter()}
-         */
-        @Deprecated
-        @Override
-        public boolean counts() {
-            return counts;
-        }
-
-        /**
-         * Returns why the other node is unreachable, or was rejected and not accepted since, or that the link to it is
-         * {@linkplain ClusterAdmin#poorLinks poor}; otherwise null.
-         */
-        public @Nullable String error() {
-            return trouble;
-        }
-
-        /**
-         * Returns the same as {@link #error()}.
-         *
-         * @deprecated use {@link #error()}
-         */
-        @Deprecated
-        @Override
-        public @Nullable String trouble() {
-            return trouble;
-        }
-    }
+            @Nullable String error) {}
 }

@@ -87,16 +87,6 @@ public final class ZookeeperNode implements AutoCloseable {
                 .syncTimeout(config.limits.syncTimeout());
     }
 
-    /**
-     * Returns a builder that ignores the size and time limits of zoo.cfg.
-     *
-     * @deprecated use {@link #builder(ZooConfig, ZkServer)}
-     */
-    @Deprecated
-    public static ZabNodeBuilder builder() {
-        return sized(ZabNode.builder().cluster(DEFAULT_CLUSTER), ZkServer.PAYLOAD_BYTES, 0);
-    }
-
     /** Returns the memory budget with which a leader admits every observer of zoo.cfg, or 0 if there is none. */
     static long budgetForObservers(ZooConfig config, long payloadBytes) {
         Ensemble ensemble = config.ensemble;
@@ -132,35 +122,6 @@ public final class ZookeeperNode implements AutoCloseable {
                     fitting);
             server.requestBytesMax((int) fitting);
         }
-    }
-
-    /**
-     * Starts a node with the server of {@code config}, and sets the builder's payload limit and memory budget.
-     *
-     * @deprecated use {@link #start(ZooConfig, Path, ZabNodeBuilder, ZkServer, NodeRuntime)}
-     */
-    @Deprecated
-    public static ZookeeperNode start(
-            ZooConfig config, @Nullable Path tree, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
-        ZkServer server = build(config.server(), tree);
-        return start(
-                config,
-                tree,
-                sized(builder, server.payloadBytes(), budgetForObservers(config, server.payloadBytes())),
-                server,
-                runtime);
-    }
-
-    /**
-     * Builds the server and starts a node with it.
-     *
-     * @deprecated use {@link #start(ZooConfig, Path, ZabNodeBuilder, ZkServer, NodeRuntime)}
-     */
-    @Deprecated
-    public static ZookeeperNode start(
-            ZooConfig config, @Nullable Path tree, ZabNodeBuilder builder, ZkServerBuilder server, NodeRuntime runtime)
-            throws IOException {
-        return start(config, tree, builder, build(server, tree), runtime);
     }
 
     /**

@@ -40,24 +40,6 @@ class MonitorPortsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void nodeStartsWithTheDeprecatedMethods() throws Exception {
-        Properties keys = new Properties();
-        keys.putAll(Map.of("dataDir", directory.toString(), "clientPort", "0", "clientPortAddress", "127.0.0.1"));
-        ZooConfig config = ZooConfig.of(keys, new Properties());
-        for (boolean withServer : List.of(false, true)) {
-            try (NodeRuntime runtime = new NodeRuntime(config.transport().build());
-                    ZookeeperNode node = withServer
-                            ? ZookeeperNode.start(config, null, ZookeeperNode.builder(), config.server(), runtime)
-                            : ZookeeperNode.start(config, null, ZookeeperNode.builder(), runtime);
-                    CuratorFramework client = Clients.connect(
-                            node.server().address().orElseThrow().getPort())) {
-                assertThat(client.create().forPath("/" + withServer)).isEqualTo("/" + withServer);
-            }
-        }
-    }
-
-    @Test
     void ruokRouteReportsAMissingQuorumButTheJavaReportPasses() throws Exception {
         Files.writeString(directory.resolve("myid"), "1");
         Properties keys = new Properties();

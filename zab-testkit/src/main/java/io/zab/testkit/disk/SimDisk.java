@@ -215,21 +215,9 @@ public final class SimDisk implements Disk {
         inode(name).corrupt(offset, bits);
     }
 
-    /** @deprecated use {@link #corrupt(String, int, int)} */
-    @Deprecated
-    public void rot(String name, int offset, int bits) {
-        corrupt(name, offset, bits);
-    }
-
     /** Chooses a random corruption without applying it. Returns null if there is nothing to corrupt. */
     public @Nullable Rot chooseCorruption(RandomGenerator random) {
         return Rot.draw(this, random);
-    }
-
-    /** @deprecated use {@link #chooseCorruption(RandomGenerator)} */
-    @Deprecated
-    public @Nullable Rot drawRot(RandomGenerator random) {
-        return chooseCorruption(random);
     }
 
     /** Returns the most recent writes, oldest first. */
@@ -249,12 +237,6 @@ public final class SimDisk implements Disk {
         } else if (inode != null && corruption.offset() < inode.size()) {
             inode.corrupt(corruption.offset(), corruption.bytes());
         }
-    }
-
-    /** @deprecated use {@link #corrupt(Rot)} */
-    @Deprecated
-    public void rot(Rot corruption) {
-        corrupt(corruption);
     }
 
     /**
@@ -280,12 +262,6 @@ public final class SimDisk implements Disk {
         copy.names.copyExactlyFrom(names);
         copy.folders.copy(folders, true);
         return copy;
-    }
-
-    /** @deprecated use {@link #exactCopy(SplittableRandom)} */
-    @Deprecated
-    public SimDisk twin(SplittableRandom ownRandom) {
-        return exactCopy(ownRandom);
     }
 
     /** Replaces the contents of this disk with those of {@code image}, all synced. */

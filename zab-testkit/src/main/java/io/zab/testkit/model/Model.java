@@ -66,12 +66,6 @@ public final class Model {
         return observer;
     }
 
-    /** @deprecated use {@link #listeners()} */
-    @Deprecated
-    public Observer tell() {
-        return listeners();
-    }
-
     /** Returns the number of peers, including observers. */
     public int size() {
         return peers.length - 1;
@@ -449,21 +443,9 @@ public final class Model {
         peer.corrupt = true;
     }
 
-    /** @deprecated use {@link #corrupted(ModelPeer)} */
-    @Deprecated
-    public void rotted(ModelPeer peer) {
-        corrupted(peer);
-    }
-
     /** Records that the directory of {@code peer} was fully read and found intact. */
     public void foundIntact(ModelPeer peer) {
         peer.corrupt = false;
-    }
-
-    /** @deprecated use {@link #foundIntact(ModelPeer)} */
-    @Deprecated
-    public void sound(ModelPeer peer) {
-        foundIntact(peer);
     }
 
     /**
@@ -543,12 +525,6 @@ public final class Model {
             throw Violation.of("S1", "%s applies %s with bytes that differ from the original", peer, bytes);
         }
         observer.handedOver(peer, batch);
-    }
-
-    /** @deprecated use {@link #queuedForApply(ModelPeer, Batch)} */
-    @Deprecated
-    public void handedOver(ModelPeer peer, Batch bytes) {
-        queuedForApply(peer, bytes);
     }
 
     /** Records that a state machine applied a batch. */

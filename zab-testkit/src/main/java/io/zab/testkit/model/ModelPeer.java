@@ -63,12 +63,6 @@ public final class ModelPeer {
         return submitted;
     }
 
-    /** @deprecated use {@link #submitted()} */
-    @Deprecated
-    public ModelLog asked() {
-        return submitted();
-    }
-
     /** Returns the log that survives any crash. */
     public ModelLog durable() {
         return durable;
@@ -110,21 +104,9 @@ public final class ModelPeer {
         return storage != null && newest != null && newest.binds(PeerId.of(id), storage);
     }
 
-    /** @deprecated use {@link #isVoterIn(ModelBatch)} */
-    @Deprecated
-    public boolean countsIn(ModelBatch history) {
-        return isVoterIn(history);
-    }
-
     /** Whether the directory may be corrupt. The next start or read detects that, unless it is harmless. */
     public boolean corrupt() {
         return corrupt;
-    }
-
-    /** @deprecated use {@link #corrupt()} */
-    @Deprecated
-    public boolean rotten() {
-        return corrupt();
     }
 
     /**

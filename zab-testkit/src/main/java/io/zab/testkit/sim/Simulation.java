@@ -546,20 +546,8 @@ public final class Simulation implements Environment {
         return options + "\n" + timeline.condensed(lines);
     }
 
-    /** @deprecated use {@link #condensedTrace(int)} */
-    @Deprecated
-    public String told(int lines) {
-        return condensedTrace(lines);
-    }
-
     /** Returns the options and the last {@code lines} trace lines. */
     public String trace(int lines) {
         return options + "\n" + timeline.tail(lines);
-    }
-
-    /** @deprecated use {@link #trace(int)} */
-    @Deprecated
-    public String story(int lines) {
-        return trace(lines);
     }
 }

@@ -49,22 +49,6 @@ public final class Demo {
     }
 
     /**
-     * Runs the demo and returns the result of its writes.
-     *
-     * @throws DemoFailed also if a check of the recipes fails
-     * @deprecated use {@link #execute}, which also returns the result of the recipes
-     */
-    @Deprecated
-    public static Summary run(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
-            throws IOException, InterruptedException {
-        DemoResult result = execute(out, directory, nodes, seconds, kills, restarts);
-        if (!result.recipes().good()) {
-            throw new DemoFailed(result.recipes().text());
-        }
-        return result.writes();
-    }
-
-    /**
      * Runs the demo, then kills every process that it started.
      *
      * @param out receives the progress output
