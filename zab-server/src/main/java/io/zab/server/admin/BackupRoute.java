@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class BackupRoute implements RouteTable {
     public static final String PATH = "/backup";
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.BackupRoute");
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRoute.class);
     private static final int PART_BYTES = 256 * 1024;
 
     private final ZabNode node;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * steps run one after another, on different threads, and none blocks.
  */
 final class Exchange {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.Exchange");
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final byte[] NO_BODY = {};
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
 

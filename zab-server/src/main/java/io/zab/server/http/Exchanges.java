@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tracks the requests in flight and holds what they share: the routes and the memory budgets. Thread-safe. */
 final class Exchanges {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.Exchanges");
+    private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
     private static final int WORKERS = 4;
     private static final long SWEEP_MILLIS = 100;
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Only the first {@link #close} has an effect; concurrent calls wait for it.
  */
 final class Closing implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.Closing");
+    private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
 
     private record Part(String what, Duration atMost, Runnable close) {}
 

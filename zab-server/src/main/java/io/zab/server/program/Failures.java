@@ -17,7 +17,7 @@ import picocli.CommandLine;
  * exception, or with {@code --log debug}.
  */
 public final class Failures {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.Failures");
+    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
     private Failures() {}
 

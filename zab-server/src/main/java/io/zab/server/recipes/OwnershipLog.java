@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * so the hold was valid at both recorded times, even if the process was paused in between.
  */
 public final class OwnershipLog implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.recipes.OwnershipLog");
+    private static final Logger LOG = LoggerFactory.getLogger(OwnershipLog.class);
 
     private record Interval(String resource, Instant from, Instant lastValid) {}
 

@@ -37,7 +37,7 @@ public final class RecipeRoutes implements RouteTable, AutoCloseable {
     /** The longest queue message, in bytes. The codec puts a length before it. */
     public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.recipes.RecipeRoutes");
+    private static final Logger LOG = LoggerFactory.getLogger(RecipeRoutes.class);
     private static final long SWEEP_MILLIS = 100;
 
     private final ZabNode node;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node of the web demo: what visitors did to its process, and its latest report. Thread-safe. */
 final class ControlledNode {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.demo.ControlledNode");
+    private static final Logger LOG = LoggerFactory.getLogger(ControlledNode.class);
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final long LAST_ACTION_SECONDS = 10;
     private static final long LOG_BYTES_MAX = 1 << 20;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node in its own process, which can be killed and restarted. One thread controls it; any thread may query it. */
 final class NodeProcess {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.demo.NodeProcess");
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final long CLOSE_SECONDS = 10;
 
     private final int id;

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /** While open, kills the nodes and deletes their directory if this program is stopped, for example by Ctrl-C. */
 final class StopWithProgram implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.demo.StopWithProgram");
+    private static final Logger LOG = LoggerFactory.getLogger(StopWithProgram.class);
 
     private final DemoCluster cluster;
     private final Path directory;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * after the state has grown, the token that uses most gives way, so no service displaces a smaller one.
  */
 final class Accounts {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.recipes.internal.remote.Gateway");
+    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
     private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final String DISPLACED = "another client needs the connection";
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** A server's end of one link. After the {@link Handshake}, it serves the client's commands and read barriers. */
 final class Connection implements Gateway.Accepted {
-    private static final Logger LOG = LoggerFactory.getLogger("io.zab.recipes.internal.remote.Gateway");
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** A client may be this far behind, plus the size of the largest batch of views that it has been sent. */
     private static final int BEHIND_BYTES_MAX = 4 << 20;
