@@ -2,7 +2,6 @@ package io.zab;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,26 +26,20 @@ public interface ClusterAdmin {
      *
      * @see ZabNodeBuilder#clusterId
      */
-    default @Nullable String clusterId() {
-        return null;
-    }
+    @Nullable String clusterId();
 
     /**
      * Returns which of the cluster's data this node skips, or null if it has all of it. An observer skips the state
      * machines that it lacks, and then cannot become a voter or write a backup. When it is started with such a state
      * machine, it copies the state again, and may leave its earlier files in a {@linkplain NodeStatus#quarantine quarantine folder}.
      */
-    default @Nullable String incompleteReason() {
-        return null;
-    }
+    @Nullable String incompleteReason();
 
     /**
      * Returns why this node may be unable to send a full copy of its {@linkplain OnDiskState database} to a new node, or null. The last
      * copy failed, {@code sync} or {@code writeTo} hangs, the disk lacks space, or its rows differ from a majority's. The node still serves.
      */
-    default @Nullable String fullCopyProblem() {
-        return null;
-    }
+    @Nullable String fullCopyProblem();
 
     /**
      * Returns the voters to which this voter has a poor link. Such a link has lost or delayed packets in most of the last 100
@@ -55,17 +48,13 @@ public interface ClusterAdmin {
      *
      * @see NodeStatus.Peer#error()
      */
-    default Set<PeerId> poorLinks() {
-        return Set.of();
-    }
+    Set<PeerId> poorLinks();
 
     /**
      * Returns the address of each of the {@link #members()} that listens: the one that it announced, or else the one in
      * this node's {@code peers(...)}.
      */
-    default SortedMap<PeerId, PeerAddress> addresses() {
-        return Collections.emptySortedMap();
-    }
+    SortedMap<PeerId, PeerAddress> addresses();
 
     /**
      * Returns, on the leader, the progress of each connected observer, ordered by id. Other nodes do not know it and
@@ -103,14 +92,10 @@ public interface ClusterAdmin {
      * higher version of one, or a higher payload limit. Each text says what its step waits for. The result is stale on a
      * node that is not ready.
      */
-    default List<String> pendingUpgrade() {
-        return List.of();
-    }
+    List<String> pendingUpgrade();
 
     /** Returns whether a voter holds a {@linkplain #pendingUpgrade pending step} back until an operator acts. */
-    default boolean isUpgradeHeld() {
-        return false;
-    }
+    boolean isUpgradeHeld();
 
     /**
      * Takes the {@linkplain #pendingUpgrade pending steps}, including those that are {@linkplain ZabNodeBuilder#holdUpgrades
@@ -122,9 +107,7 @@ public interface ClusterAdmin {
      * @return a future that completes once no step is pending. At the deadline it fails with an {@link
      *     OutcomeUnknownException} that names the remaining steps and the nodes that they wait for. It is safe to repeat
      */
-    default CompletableFuture<@Nullable Void> finishUpgrade(Duration deadline) {
-        throw new UnsupportedOperationException("finishUpgrade");
-    }
+    CompletableFuture<@Nullable Void> finishUpgrade(Duration deadline);
 
     /**
      * Writes a backup of the replicated state, including all mounts. It works on any complete node, and covers every transaction
@@ -150,9 +133,7 @@ public interface ClusterAdmin {
      * @return a future of the request's position, which completes when this node has stored its snapshot. It fails with
      *     {@link NotAppliedException} if that fails or the deadline passes
      */
-    default CompletableFuture<Zxid> takeSnapshot(Duration deadline) {
-        throw new UnsupportedOperationException("takeSnapshot");
-    }
+    CompletableFuture<Zxid> takeSnapshot(Duration deadline);
 
     /**
      * Returns the latest comparison of the replicas since this node started, or null. The nodes compare by themselves
@@ -160,9 +141,7 @@ public interface ClusterAdmin {
      * observers. The last two wait at least 100 times as long as hashing the state took. The comparison at a start covers only the
      * {@linkplain StateDigest#of own digests} of the voters and the new node; a full one follows a minute or more later.
      */
-    default @Nullable ReplicaComparison lastComparison() {
-        return null;
-    }
+    @Nullable ReplicaComparison lastComparison();
 
     /**
      * Compares the {@linkplain ComparableState#replicaDigest digests} of all replicas at one log position. It needs a
@@ -171,9 +150,7 @@ public interface ClusterAdmin {
      *
      * @return a future of the result, which fails with {@link NotAppliedException} if there is none by the deadline
      */
-    default CompletableFuture<ReplicaComparison> compareReplicas(Duration deadline) {
-        throw new UnsupportedOperationException("compareReplicas");
-    }
+    CompletableFuture<ReplicaComparison> compareReplicas(Duration deadline);
 
     /**
      * Replaces the state of all state machines of {@code node} with that of {@code source}. Call it on any node.
@@ -187,24 +164,18 @@ public interface ClusterAdmin {
      *     unchanged, or else with {@link OutcomeUnknownException}. A repair is safe to repeat
      * @throws IllegalArgumentException if both nodes are the same
      */
-    default CompletableFuture<ReplicaComparison> repair(PeerId node, PeerId source, Duration deadline) {
-        throw new UnsupportedOperationException("repair");
-    }
+    CompletableFuture<ReplicaComparison> repair(PeerId node, PeerId source, Duration deadline);
 
     /**
      * Like {@link #repair}, but accepts any source. Once a majority of the voters has its state, those nodes serve, and
      * outvote the others. Repeat it for each node that {@link ReplicaComparison#differingFrom} returns.
      */
-    default CompletableFuture<ReplicaComparison> forceRepair(PeerId node, PeerId source, Duration deadline) {
-        throw new UnsupportedOperationException("forceRepair");
-    }
+    CompletableFuture<ReplicaComparison> forceRepair(PeerId node, PeerId source, Duration deadline);
 
     /**
      * Returns why this node rejects all proposals, reads and backups, or null if it does not. A node does so during its
      * {@link #repair}, and while it is {@linkplain StateDigest#of in the minority}, also after a restart. It is then live but
      * not ready, and {@link ZabNode#awaitMountsActive} does not wait.
      */
-    default @Nullable String suspendedReason() {
-        return null;
-    }
+    @Nullable String suspendedReason();
 }

@@ -58,22 +58,16 @@ public interface MountHost {
     int payloadBytesMax();
 
     /** Returns a command size that {@link #payloadBytesMax} reaches once all voters have this node's settings. */
-    default int payloadBytesRequested() {
-        return payloadBytesMax();
-    }
+    int payloadBytesRequested();
 
     /** Returns whether {@link ZabNodeBuilder#waitForRoom} is set. */
-    default boolean waitsForRoom() {
-        return false;
-    }
+    boolean waitsForRoom();
 
     /**
      * Returns whether the node has capacity for a command of this size outside the control and priority lanes. It
      * reserves nothing, so the command may still be rejected.
      */
-    default boolean hasRoom(int bytes) {
-        return true;
-    }
+    boolean hasRoom(int bytes);
 
     /** Returns the version of this mount that is active on the cluster, as far as this node knows; 0 if none is. */
     int activeVersion();
@@ -83,54 +77,36 @@ public interface MountHost {
      * Zxid#NONE}. The restored node knows it once it is ready. It may be forgotten after the voters have changed, so a
      * mount must act on it at once, by proposing commands.
      */
-    default Zxid restoredFrom() {
-        return Zxid.NONE;
-    }
+    Zxid restoredFrom();
 
     /** Returns whether no other node can connect to this process: it is the only voter, without dynamic membership. */
-    default boolean isStandalone() {
-        return false;
-    }
+    boolean isStandalone();
 
     /**
      * Asks for the activation of this node's version, if that is above {@link MountListener#automaticVersionMax}. It
      * becomes active once every voter and every connected observer runs it. The request lapses after three seconds, so
      * repeat it while it is needed.
      */
-    default void requestVersion() {}
+    void requestVersion();
 
     /** Returns why the peer list makes this node fail its readiness check, with the remedy, or null. */
-    default @Nullable String peerListProblem() {
-        return null;
-    }
+    @Nullable String peerListProblem();
 
     /** Returns a clause that names the nodes which hold the requested version back. */
-    default String describeInactiveVersion() {
-        return "the version is not active yet";
-    }
+    String describeInactiveVersion();
 
     /** Returns why the voters hold this mount's next version back, with the remedy. It is null if they do not, or if this node is not ready. */
-    default @Nullable String heldUpgrade() {
-        return null;
-    }
+    @Nullable String heldUpgrade();
 
     /** Returns whether the node's state must not be used; see {@link ClusterAdmin#suspendedReason}. */
-    default boolean isSuspended() {
-        return false;
-    }
+    boolean isSuspended();
 
     /**
      * Returns whether this node leads, and the given voter or observer follows it and was heard from within a follower
      * timeout. A peer whose state machine is stalled or out of service does not count. The default knows only the
      * voters, and nothing of their state machines.
      */
-    default boolean isFollowedBy(PeerId peer) {
-        return node().status().peers().stream()
-                .anyMatch(other -> other.id().equals(peer)
-                        && other.acknowledged() != null
-                        && other.lastContact() != null
-                        && other.lastContact().compareTo(timeouts().followerTimeout()) < 0);
-    }
+    boolean isFollowedBy(PeerId peer);
 
     /**
      * Proposes an encoded command. It waits, up to its deadline, until version {@code since} of the mount is active.
@@ -139,26 +115,22 @@ public interface MountHost {
      */
     CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane);
 
-    /** Like {@link #propose}, and also returns the command's zxid. Every node supports it; the default throws. */
-    default CompletableFuture<AppliedCommand<@Nullable Object>> proposeWithZxid(
-            byte[] command, int since, Duration deadline, Lane lane) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement proposeWithZxid()");
-    }
+    /** Like {@link #propose}, and also returns the command's zxid. */
+    CompletableFuture<AppliedCommand<@Nullable Object>> proposeWithZxid(
+            byte[] command, int since, Duration deadline, Lane lane);
 
     /**
      * Starts the operations of {@link Lane#BUFFERED} together. It is for a library's own event loop: the calling thread may
      * do the protocol's work, which calls listeners and completes futures, so it must hold no lock. It never waits.
      */
-    default void flush() {}
+    void flush();
 
     /** Like {@link ZabNode#readBarrier(Duration)}, on the given lane. */
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane);
 
-    /** Implements {@link Mount#query}. Every node supports it; the default throws. */
-    default <T extends @Nullable Object> CompletableFuture<T> query(
-            Callable<QueryView<T>> opener, Duration deadline, Executor executor) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement query()");
-    }
+    /** Implements {@link Mount#query}. */
+    <T extends @Nullable Object> CompletableFuture<T> query(
+            Callable<QueryView<T>> opener, Duration deadline, Executor executor);
 
     /**
      * Like {@link #readBarrier} on {@link Lane#CONTROL}, but overtakes a backlog of commands and reads. It waits for every {@linkplain
@@ -168,33 +140,27 @@ public interface MountHost {
      * @param lease the duration of the lease that the caller renews, which is also the deadline
      * @return completes with a zxid that this node has applied
      */
-    default CompletableFuture<Zxid> leaseBarrier(Duration lease) {
-        return readBarrier(lease, Lane.CONTROL);
-    }
+    CompletableFuture<Zxid> leaseBarrier(Duration lease);
 
     /**
      * Returns how far the completed {@linkplain #leaseBarrier lease barriers} may have overtaken the log. No node had applied a
      * command after both this position and this node's state when any of them began.
      */
-    default Zxid leaseIndex() {
-        return Zxid.NONE;
-    }
+    Zxid leaseIndex();
 
     /**
      * Stops the node because the library cannot go on, for example because one of its threads has died. The node is then
      * neither live nor ready, and calls {@link NodeListener#onFatalError}. It neither waits nor throws, and has no effect
-     * on a stopped node. The default does nothing.
+     * on a stopped node.
      */
-    default void fail(Throwable cause) {}
+    void fail(Throwable cause);
 
     /** Rewrites a message for this node's log as {@link ZabNodeBuilder#settingNames} asks. */
-    default String nameSettings(String message) {
-        return message;
-    }
+    String nameSettings(String message);
 
     /**
      * Makes this node look for a new leader after this much silence, if that is below its follower timeout. It is for a
      * library whose clients cannot wait that long. It replaces any earlier limit, and is at least five heartbeats.
      */
-    default void limitLeaderSilence(Duration limit) {}
+    void limitLeaderSilence(Duration limit);
 }

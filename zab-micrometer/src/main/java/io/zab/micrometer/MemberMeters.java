@@ -12,26 +12,13 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The gauges of voters and observers. Their number does not depend on the size of the cluster. */
 final class MemberMeters {
     private MemberMeters() {}
 
-    /** Returns null for an application's own implementation of {@link ZabNode} that lacks the method. */
-    static @Nullable ClusterAdmin adminOf(ZabNode node) {
-        try {
-            return node.admin();
-        } catch (UnsupportedOperationException e) {
-            return null;
-        }
-    }
-
     static void bind(Meters meters, ZabNode node) {
-        ClusterAdmin admin = adminOf(node);
-        if (admin == null) {
-            return;
-        }
+        ClusterAdmin admin = node.admin();
         PeerId self = node.status().id();
         meters.gauge(
                 "zab.replicas.differences",

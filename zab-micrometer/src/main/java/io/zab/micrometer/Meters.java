@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.zab.ClusterAdmin;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import java.time.Duration;
@@ -49,10 +48,7 @@ final class Meters {
     /** A random id as a tag would create new time series whenever an observer is replaced. */
     private static String nodeTag(ZabNode node) {
         PeerId id = node.status().id();
-        ClusterAdmin admin = MemberMeters.adminOf(node);
-        boolean random = id.value() >= RANDOM_ID_MIN
-                && admin != null
-                && admin.members().observers().contains(id);
+        boolean random = id.value() >= RANDOM_ID_MIN && node.admin().members().observers().contains(id);
         return random ? "observer" : id.toString();
     }
 

@@ -3,7 +3,6 @@ package io.zab.micrometer;
 import static io.zab.micrometer.ZabMetrics.bit;
 import static io.zab.micrometer.ZabMetrics.recordsBetween;
 
-import io.zab.ClusterAdmin;
 import io.zab.MetricsListener;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
@@ -69,8 +68,7 @@ final class PeerMeters implements MetricsListener {
     }
 
     private boolean hasPoorLink(PeerId id) {
-        ClusterAdmin admin = MemberMeters.adminOf(node);
-        return admin != null && admin.poorLinks().contains(id);
+        return node.admin().poorLinks().contains(id);
     }
 
     private double lag(PeerId id) {

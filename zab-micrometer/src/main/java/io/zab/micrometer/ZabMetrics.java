@@ -3,7 +3,6 @@ package io.zab.micrometer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.zab.ClusterAdmin;
 import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.Role;
@@ -107,11 +106,10 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
                 "zab.disk.low",
                 "1 while the node rejects proposals for lack of disk space",
                 () -> bit(node.status().diskLow()));
-        ClusterAdmin admin = MemberMeters.adminOf(node);
         meters.gauge(
                 "zab.copy.blocked",
                 "1 while the node may be unable to write a full copy of its database",
-                () -> bit(admin != null && admin.fullCopyProblem() != null));
+                () -> bit(node.admin().fullCopyProblem() != null));
     }
 
     /** Across epochs this is a lower bound, because zxids do not show where the earlier epochs ended. */

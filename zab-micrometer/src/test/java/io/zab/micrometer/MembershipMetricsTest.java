@@ -203,19 +203,6 @@ class MembershipMetricsTest {
         }
     }
 
-    @Test
-    void wrapperWithoutAdminGetsTheOtherMeters() {
-        try (TestCluster<Coordination> cluster = start()) {
-            new ZabMetrics(replacing(ZabNode.class, cluster.node(1), "admin", () -> {
-                        throw new UnsupportedOperationException();
-                    }))
-                    .bindTo(registry);
-
-            assertThat(gauge(1, "zab.health", "check", "live")).isEqualTo(1);
-            assertThat(registry.find("zab.voters").gauges()).isEmpty();
-        }
-    }
-
     private static <T> T replacing(Class<T> type, T real, String name, Supplier<Object> result) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),

@@ -22,8 +22,6 @@ import java.util.Set;
 /**
  * The recipes, as both {@code Zab} and {@link Coordination} offer them. Let a service take this type: production passes a
  * {@code Zab}, and a test cluster a {@code Coordination}, whose Javadoc has the rules that all recipes share.
- *
- * <p>Later releases may add methods for new recipes. Those will have default implementations.
  */
 public interface Recipes {
     /**

@@ -103,11 +103,8 @@ public interface ConfigStore {
      * @param defaultValue the value while the key does not exist
      * @throws IllegalArgumentException if the key is empty
      * @throws LimitExceededException if the key is too long
-     * @throws UnsupportedOperationException if this store is not zab's own and does not override this method
      */
-    default <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement setting()");
-    }
+    <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue);
 
     /** Returns a view that encodes and decodes values. Use {@link TextCodecs} if operators read or write them. */
     default <T> TypedConfig<T> as(Codec<T> codec) {

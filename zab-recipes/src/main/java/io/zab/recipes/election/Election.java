@@ -34,9 +34,7 @@ public interface Election extends Revocable {
     CompletableFuture<Optional<Leader>> leader();
 
     /** Like {@link #leader()}, with the leader's payload. */
-    default CompletableFuture<Optional<LeaderInfo>> leaderInfo() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no payloads");
-    }
+    CompletableFuture<Optional<LeaderInfo>> leaderInfo();
 
     /**
      * Calls the listener with the current leader, and again whenever it has changed. The node need not be a candidate.
@@ -47,9 +45,7 @@ public interface Election extends Revocable {
      * @param listener receives an empty value while the election has no leader
      * @throws NodeClosedException if the node is closed
      */
-    default LeaderWatch watch(Consumer<Optional<LeaderInfo>> listener) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot be watched");
-    }
+    LeaderWatch watch(Consumer<Optional<LeaderInfo>> listener);
 
     /**
      * Returns a handle of the same election whose candidates publish this text, such as their address, while they lead.
@@ -57,15 +53,11 @@ public interface Election extends Revocable {
      * @throws LimitExceededException if the text has more than {@link Limits#VALUE_BYTES} bytes
      * @throws IllegalArgumentException if it is not valid Unicode
      */
-    default Election withPayload(String payload) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no payloads");
-    }
+    Election withPayload(String payload);
 
     /**
      * Returns a handle whose leaderships are lost after this time, like {@link FencedLock#withMaxHoldTime}. A task is
      * then interrupted, and the node enters again when the task has returned.
      */
-    default Election withMaxHoldTime(Duration time) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
-    }
+    Election withMaxHoldTime(Duration time);
 }

@@ -13,9 +13,7 @@ public interface JobControl {
     CompletableFuture<Optional<JobStatus>> status();
 
     /** Like {@link #status()}, but returns this node's copy at once. It needs no quorum and may be stale. */
-    default Optional<JobStatus> localStatus() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no local status");
-    }
+    Optional<JobStatus> localStatus();
 
     /**
      * Asks for one extra run, even if the job is paused. It starts after the run in progress, if there is one. Several

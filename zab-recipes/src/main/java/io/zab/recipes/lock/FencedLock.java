@@ -97,7 +97,5 @@ public interface FencedLock extends Revocable {
      *
      * @throws IllegalArgumentException if the time is shorter than a millisecond or longer than a year
      */
-    default FencedLock withMaxHoldTime(Duration time) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
-    }
+    FencedLock withMaxHoldTime(Duration time);
 }

@@ -45,7 +45,5 @@ public interface FencedSemaphore extends Revocable {
     }
 
     /** Returns a handle whose holds are lost after this time, like {@link FencedLock#withMaxHoldTime}. */
-    default FencedSemaphore withMaxHoldTime(Duration time) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
-    }
+    FencedSemaphore withMaxHoldTime(Duration time);
 }

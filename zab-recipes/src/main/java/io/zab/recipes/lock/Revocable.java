@@ -10,9 +10,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Revocable {
     /** Reads the current holds linearizably, lowest token first. */
-    default CompletableFuture<List<Holder>> holders() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not list its holders");
-    }
+    CompletableFuture<List<Holder>> holders();
 
     /**
      * Ends the hold with this token, without its holder's consent. Shared holds that have the same token end together.
@@ -25,7 +23,5 @@ public interface Revocable {
      * @return completes with true when the hold has ended, or with false if no hold has this token. Fails like {@link
      *     ZabNode#propose}
      */
-    default CompletableFuture<Boolean> forceRelease(long token) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no forced release");
-    }
+    CompletableFuture<Boolean> forceRelease(long token);
 }

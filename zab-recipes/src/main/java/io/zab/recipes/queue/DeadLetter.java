@@ -15,17 +15,13 @@ public interface DeadLetter<T> {
     int attempts();
 
     /** Returns how many of its attempts ended because the consumer crashed or was cut off. */
-    default int crashes() {
-        return 0;
-    }
+    int crashes();
 
     /**
      * Returns why its last attempt ended, such as the handler's exception. It is one line of up to 200 characters, or 80
      * if the recipes' memory was full. It is empty if there was no room for that either.
      */
-    default String cause() {
-        return "";
-    }
+    String cause();
 
     /**
      * Decodes the message.

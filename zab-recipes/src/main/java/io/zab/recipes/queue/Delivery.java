@@ -38,9 +38,7 @@ public interface Delivery<T> {
      * Returns false once this node knows that the delivery has ended, or that its session is lost. It contacts no other
      * node, so another consumer may have the message although this returns true. The work must still be idempotent.
      */
-    default boolean isValid() {
-        return true;
-    }
+    boolean isValid();
 
     /** Removes the message from the queue. At most one acknowledgement of a message completes with true. */
     CompletableFuture<Boolean> ack();
@@ -49,9 +47,7 @@ public interface Delivery<T> {
     CompletableFuture<Boolean> nack(Duration delay);
 
     /** Like {@link #nack(Duration)}. Operators see the text, and after the last attempt it is the {@link DeadLetter#cause}. */
-    default CompletableFuture<Boolean> nack(Duration delay, String cause) {
-        return nack(delay);
-    }
+    CompletableFuture<Boolean> nack(Duration delay, String cause);
 
     /** Replaces the rest of the lease with a new lease of this length. */
     CompletableFuture<Boolean> extend(Duration lease);

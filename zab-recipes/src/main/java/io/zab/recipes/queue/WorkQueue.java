@@ -50,13 +50,7 @@ public interface WorkQueue<T> {
      *
      * @return completes with the message's id, or with the first message's id if the queue remembers the key
      */
-    default CompletableFuture<Long> offer(T value, OfferOptions options) {
-        if (options.key().isPresent() || options.deliverAt().isPresent()) {
-            throw new UnsupportedOperationException(
-                    getClass().getName() + " does not implement offer keys or delivery times");
-        }
-        return offer(value, options.priority(), options.delay());
-    }
+    CompletableFuture<Long> offer(T value, OfferOptions options);
 
     /**
      * Adds a message that is delayed until the wall clocks of a majority of the voters have reached a time, as for jobs.
@@ -75,9 +69,7 @@ public interface WorkQueue<T> {
      * @return completes with true if the message was removed, so that it is never delivered afterwards; with false if it
      *     is leased, is a dead letter or is not in this queue. Fails like {@link ZabNode#propose}
      */
-    default CompletableFuture<Boolean> cancel(long id) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement cancel");
-    }
+    CompletableFuture<Boolean> cancel(long id);
 
     /**
      * Removes the message that was offered with a {@linkplain OfferOptions#key(String) key}, if it is delayed, ready or
@@ -86,9 +78,7 @@ public interface WorkQueue<T> {
      * @return completes with true if the message was removed; with false if it is leased, is a dead letter or is gone.
      *     Fails like {@link ZabNode#propose}
      */
-    default CompletableFuture<Boolean> cancelByKey(String key) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement cancelByKey");
-    }
+    CompletableFuture<Boolean> cancelByKey(String key);
 
     /**
      * Gives a new delay to the message that was offered with a key, if it is delayed, ready or waiting for a retry. The
@@ -98,14 +88,10 @@ public interface WorkQueue<T> {
      * @return completes with true if the message was rescheduled; with false if it is leased, is a dead letter or is
      *     gone. After false, the next offer with the key adds a message. Fails like {@link ZabNode#propose}
      */
-    default CompletableFuture<Boolean> rescheduleByKey(String key, Duration delay) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement rescheduleByKey");
-    }
+    CompletableFuture<Boolean> rescheduleByKey(String key, Duration delay);
 
     /** Like {@link #rescheduleByKey(String, Duration)}, with a time as in {@link #offerAt}. */
-    default CompletableFuture<Boolean> rescheduleByKey(String key, Instant time) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement rescheduleByKey");
-    }
+    CompletableFuture<Boolean> rescheduleByKey(String key, Instant time);
 
     /** Like {@link #consume(int, ConsumerOptions, MessageHandler)}, with the default options. */
     default QueueConsumer consume(int concurrency, MessageHandler<T> handler) {
@@ -123,9 +109,7 @@ public interface WorkQueue<T> {
      * @throws IllegalStateException if the node has not been started
      * @throws io.zab.NodeClosedException if the node is closed
      */
-    default QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement consume");
-    }
+    QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler);
 
     /**
      * Takes the next message. A timeout, cancelling the future, or an interrupt in its {@code get} withdraws the request

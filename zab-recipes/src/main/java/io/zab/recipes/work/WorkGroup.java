@@ -49,15 +49,11 @@ public interface WorkGroup {
      * @throws IllegalArgumentException if the name is empty or the capacity is out of range
      * @throws NodeClosedException if the node is closed
      */
-    default Worker join(String name, int capacity, WorkHandler handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no named workers");
-    }
+    Worker join(String name, int capacity, WorkHandler handler);
 
     /**
      * Stops waiting for a named worker, so that its items go to the others without a grace period. Any node may call it,
      * before or after that worker leaves. It stops no worker, and has no effect on a later join. It is safe to repeat.
      */
-    default CompletableFuture<Void> retire(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no named workers");
-    }
+    CompletableFuture<Void> retire(String name);
 }

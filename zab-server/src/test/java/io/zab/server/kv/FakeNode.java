@@ -3,9 +3,13 @@ package io.zab.server.kv;
 import io.zab.Applied;
 import io.zab.ClusterAdmin;
 import io.zab.Members;
+import io.zab.MetricsListener;
+import io.zab.NodeHealth;
 import io.zab.NodeStatus;
+import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.ReplicaComparison;
 import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.Transaction;
@@ -16,8 +20,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -213,7 +220,101 @@ public final class FakeNode implements ZabNode {
             public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
                 throw new UnsupportedOperationException();
             }
+
+            @Override
+            public String clusterId() {
+                return null;
+            }
+
+            @Override
+            public String incompleteReason() {
+                return null;
+            }
+
+            @Override
+            public String fullCopyProblem() {
+                return null;
+            }
+
+            @Override
+            public Set<PeerId> poorLinks() {
+                return Set.of();
+            }
+
+            @Override
+            public SortedMap<PeerId, PeerAddress> addresses() {
+                return Collections.emptySortedMap();
+            }
+
+            @Override
+            public List<String> pendingUpgrade() {
+                return List.of();
+            }
+
+            @Override
+            public boolean isUpgradeHeld() {
+                return false;
+            }
+
+            @Override
+            public CompletableFuture<Void> finishUpgrade(Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public CompletableFuture<Zxid> takeSnapshot(Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public ReplicaComparison lastComparison() {
+                return null;
+            }
+
+            @Override
+            public CompletableFuture<ReplicaComparison> compareReplicas(Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public CompletableFuture<ReplicaComparison> repair(PeerId node, PeerId source, Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public CompletableFuture<ReplicaComparison> forceRepair(PeerId node, PeerId source, Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public String suspendedReason() {
+                return null;
+            }
         };
+    }
+
+    @Override
+    public void awaitMountsActive(Duration timeout) {}
+
+    @Override
+    public int payloadBytesMax() {
+        return 1 << 20;
+    }
+
+    @Override
+    public NodeHealth health() {
+        return NodeHealth.of(status());
+    }
+
+    @Override
+    public void addMetricsListener(MetricsListener listener) {}
+
+    @Override
+    public void removeMetricsListener(MetricsListener listener) {}
+
+    @Override
+    public CompletableFuture<Void> moveLeadership(PeerId target) {
+        return transferLeadership(target);
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.zab.recipes.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.AppliedCommand;
 import io.zab.MountHost;
 import io.zab.NodeStatus;
 import io.zab.OverloadedException;
 import io.zab.PeerId;
+import io.zab.QueryView;
 import io.zab.Role;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
@@ -19,7 +21,9 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,16 +38,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecipeMountTest {
     private final RecipeMount recipes = new RecipeMount(CoordinationOptions.defaults());
 
-    /** A leader that has just heard from peers 2 and 3, of which only peer 2 follows it. */
+    /** A leader that only peer 2 follows. */
     private static final class FakeHost implements MountHost {
         final CompletableFuture<Zxid> barrier = new CompletableFuture<>();
         boolean full;
 
         @Override
         public ZabNode node() {
-            List<NodeStatus.Peer> peers = List.of(
-                    new NodeStatus.Peer(PeerId.of(2), true, Duration.ZERO, Zxid.NONE, true, Duration.ZERO, null),
-                    new NodeStatus.Peer(PeerId.of(3), true, Duration.ZERO, null, true, null, null));
             PeerId self = PeerId.of(1);
             Zxid none = Zxid.NONE;
             NodeStatus status = new NodeStatus(
@@ -66,7 +67,7 @@ class RecipeMountTest {
                     0,
                     0,
                     false,
-                    peers,
+                    List.of(),
                     List.of(),
                     List.of(),
                     null);
@@ -105,6 +106,93 @@ class RecipeMountTest {
         public CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
             return barrier;
         }
+
+        @Override
+        public int payloadBytesRequested() {
+            return payloadBytesMax();
+        }
+
+        @Override
+        public boolean waitsForRoom() {
+            return false;
+        }
+
+        @Override
+        public boolean hasRoom(int bytes) {
+            return true;
+        }
+
+        @Override
+        public Zxid restoredFrom() {
+            return Zxid.NONE;
+        }
+
+        @Override
+        public boolean isStandalone() {
+            return false;
+        }
+
+        @Override
+        public void requestVersion() {}
+
+        @Override
+        public String peerListProblem() {
+            return null;
+        }
+
+        @Override
+        public String describeInactiveVersion() {
+            return "the version is not active yet";
+        }
+
+        @Override
+        public String heldUpgrade() {
+            return null;
+        }
+
+        @Override
+        public boolean isSuspended() {
+            return false;
+        }
+
+        @Override
+        public boolean isFollowedBy(PeerId peer) {
+            return peer.equals(PeerId.of(2));
+        }
+
+        @Override
+        public CompletableFuture<AppliedCommand<Object>> proposeWithZxid(byte[] command, int since, Duration deadline, Lane lane) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public <T> CompletableFuture<T> query(Callable<QueryView<T>> opener, Duration deadline, Executor executor) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Zxid> leaseBarrier(Duration lease) {
+            return barrier;
+        }
+
+        @Override
+        public Zxid leaseIndex() {
+            return Zxid.NONE;
+        }
+
+        @Override
+        public void fail(Throwable cause) {}
+
+        @Override
+        public String nameSettings(String message) {
+            return message;
+        }
+
+        @Override
+        public void limitLeaderSilence(Duration limit) {}
     }
 
     @AfterEach
