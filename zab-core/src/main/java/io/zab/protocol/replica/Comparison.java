@@ -121,28 +121,8 @@ final class Comparison {
         return kind.isScan() && voters.stream().anyMatch(voter -> hasReported(voter) && !hasHashed(voter));
     }
 
-    /** Returns whether a voter runs 0.8.0 or older, which might leave service over a scan although it is right. */
-    boolean hasOlderVoter() {
-        return !olderVoters().isEmpty();
-    }
-
-    Set<PeerId> olderVoters() {
-        Set<PeerId> older = new TreeSet<>(history.olderVoters);
-        digests.values().stream()
-                .filter(Comparison::isScanned)
-                .forEach(all -> all.forEach((node, digest) -> {
-                    if (digest.contents() == Contents.SCANNED) {
-                        older.remove(node);
-                    } else {
-                        older.add(node);
-                    }
-                }));
-        older.retainAll(voters);
-        return older;
-    }
-
     boolean lacksScanAtStart() {
-        return kind.atStart() && !kind.hashesContents() && hasScannedState() && !hasOlderVoter();
+        return kind.atStart() && !kind.hashesContents() && hasScannedState();
     }
 
     private boolean hasScannedState() {
@@ -228,7 +208,7 @@ final class Comparison {
         return before;
     }
 
-    /** An older node hashes its rows alike, so it is included once a newer one states that this is a database. */
+    /** A stored record may not state its contents, so it is included once another states that this is a database. */
     static Map<PeerId, Digest> rowsOf(Subject subject, Map<PeerId, Digest> all) {
         Map<PeerId, Digest> rows = new TreeMap<>(all);
         rows.values().removeIf(it -> it.contents() == Contents.UNORDERED);

@@ -5,7 +5,6 @@ import io.zab.ReplicaComparison.Difference;
 import io.zab.Zxid;
 import io.zab.protocol.control.CheckRecord.Digest;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,12 +30,8 @@ final class ComparisonHistory {
     /** The differences between databases that the last scans have found. */
     final List<Difference> rowDifferences;
 
-    /** The voters that ran 0.8.0 or older when they last reported. */
-    final Set<PeerId> olderVoters;
-
     ComparisonHistory() {
         rowDifferences = List.of();
-        olderVoters = Collections.emptySet();
     }
 
     /** Adds a comparison to its own history. It forgets the observers that should have reported, and have not. */
@@ -44,7 +39,6 @@ final class ComparisonHistory {
         Predicate<PeerId> hasLeft =
                 node -> !done.kind.atStart() && !nextVoters.contains(node) && !done.hasReported(node);
         rowDifferences = done.rowDifferences();
-        olderVoters = done.olderVoters();
         excused.addAll(done.history.excused);
         excused.removeIf(pair -> hasLeft.test(pair.get(0)));
         done.digests.values().stream().filter(Comparison::isScanned).forEach(all -> excuse(done, all));

@@ -137,17 +137,8 @@ final class ComparisonPlanner {
      */
     @Nullable
     ComparisonKind due(
-            Supplier<ComparisonKind> next,
-            boolean disputed,
-            Comparison current,
-            boolean rowsDiffer,
-            int rank,
-            int voters,
-            long now) {
-        if ((rank >= 0 || rowsDiffer)
-                && scans.isDue(now)
-                && !current.hasOlderVoter()
-                && digests.isQuiet(now, rank >= 0 ? rank : voters)) {
+            Supplier<ComparisonKind> next, boolean disputed, boolean rowsDiffer, int rank, int voters, long now) {
+        if ((rank >= 0 || rowsDiffer) && scans.isDue(now) && digests.isQuiet(now, rank >= 0 ? rank : voters)) {
             return ComparisonKind.SCAN;
         }
         return digests.isDue(now, rank) || (disputed && digests.isRetryDue(now)) ? next.get() : null;

@@ -4,7 +4,6 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.control.Note;
 import io.zab.protocol.control.Note.FailureAnswer.Finding;
-import io.zab.protocol.replica.FailureVotes.Reach;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,18 +40,18 @@ final class FailureRound {
 
     private final PeerId self;
     private final Note.FailureQuestion batch;
-    private final Function<PeerId, Reach> reach;
+    private final Predicate<PeerId> connected;
     private final BiConsumer<PeerId, Note> send;
     private final Map<PeerId, Ballot> ballots = new TreeMap<>();
     private long askedAt;
 
     /** Takes as many of the failures, which are in log order, as fit in one question. */
     FailureRound(
-            PeerId self, Set<Zxid> failures, Function<PeerId, Reach> reach, BiConsumer<PeerId, Note> send, long now) {
+            PeerId self, Set<Zxid> failures, Predicate<PeerId> connected, BiConsumer<PeerId, Note> send, long now) {
         this.self = self;
         this.batch = new Note.FailureQuestion(
                 failures.stream().limit(Note.FailureQuestion.COMMANDS_MAX).toList());
-        this.reach = reach;
+        this.connected = connected;
         this.send = send;
         this.askedAt = now;
     }
@@ -115,7 +114,7 @@ final class FailureRound {
                 contradictors.add(voter);
             }
             agreeing += vote == Finding.REJECTED ? 1 : 0;
-            heard += vote != null || reach.apply(voter) == Reach.SILENT ? 1 : 0;
+            heard += vote != null ? 1 : 0;
             awaited |= isAwaited(voter, command);
         }
         int half = voters.size() / 2;
@@ -136,7 +135,7 @@ final class FailureRound {
     }
 
     private boolean isAwaited(PeerId voter, Zxid command) {
-        return voteOf(voter, command) == null && reach.apply(voter) == Reach.ANSWERS;
+        return voteOf(voter, command) == null && connected.test(voter);
     }
 
     private @Nullable Finding voteOf(PeerId voter, Zxid command) {

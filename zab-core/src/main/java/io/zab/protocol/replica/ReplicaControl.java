@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * as it does for {@link io.zab.protocol.Applier}. Other threads may call the remaining methods.
  */
 public final class ReplicaControl {
-    /** How long to wait for a node that may be down or run an older version. */
+    /** How long to wait for a node that may be down. */
     public static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private enum Phase {
@@ -311,7 +311,6 @@ public final class ReplicaControl {
                 : planner.due(
                         this::nextKind,
                         standing == Standing.DISPUTED,
-                        current,
                         mark.rowsDiffer(),
                         rank,
                         members.voters().size(),

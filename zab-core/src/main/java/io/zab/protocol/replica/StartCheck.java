@@ -106,7 +106,7 @@ final class StartCheck {
         return contradicted || marked ? Standing.DISPUTED : Standing.SERVING;
     }
 
-    /** Returns this node and the connected voters. One that still replays or runs an older version may never reply. */
+    /** Returns this node and the connected voters. One that still replays its log does not reply. */
     private Set<PeerId> awaited(PeerStatus status) {
         Set<PeerId> nodes = new TreeSet<>();
         status.peers().stream()

@@ -77,19 +77,6 @@ class ComparisonTest {
         return comparison.result(Set.of()).differingFrom(PeerId.of(1));
     }
 
-    @Test
-    void olderVoterThatMissesAComparisonStaysKnownUntilItsUpgrade() {
-        snapshots(Contents.SCANNED, Contents.ROWS, 0);
-        nextComparison();
-        assertThat(comparison.hasOlderVoter()).isTrue();
-        assertThat(comparison
-                        .next(Zxid.of(2, 1), CONFIRMING, Set.of(PeerId.of(1)))
-                        .hasOlderVoter())
-                .isFalse();
-        snapshots(Contents.SCANNED, Contents.SCANNED, 0);
-        assertThat(comparison.hasOlderVoter()).isFalse();
-    }
-
     @ParameterizedTest
     @CsvSource({"ROWS, ROWS", "ROWS, UNSTATED", "UNSTATED, ROWS"})
     void nodeWithOtherRowsServesButIsNoSource(Contents first, Contents third) {

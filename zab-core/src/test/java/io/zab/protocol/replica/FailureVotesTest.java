@@ -9,7 +9,6 @@ import io.zab.protocol.control.Note;
 import io.zab.protocol.control.Note.FailureAnswer.Finding;
 import io.zab.protocol.control.Standing;
 import io.zab.protocol.replica.FailureVotes.Dispute;
-import io.zab.protocol.replica.FailureVotes.Reach;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ class FailureVotesTest {
     private static final long WAIT = Duration.ofSeconds(1).toNanos();
 
     private final List<Note> sent = new ArrayList<>();
-    private final FailureVotes votes = new FailureVotes(SELF, peer -> Reach.ANSWERS, (to, note) -> sent.add(note));
+    private final FailureVotes votes = new FailureVotes(SELF, peer -> true, (to, note) -> sent.add(note));
 
     private Dispute poll(Zxid position, long now) {
         return votes.poll(position, false, Standing.SERVING, VOTERS, now);

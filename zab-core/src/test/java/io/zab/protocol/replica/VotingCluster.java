@@ -8,7 +8,6 @@ import io.zab.Zxid;
 import io.zab.protocol.control.Note;
 import io.zab.protocol.control.Standing;
 import io.zab.protocol.replica.FailureVotes.Dispute;
-import io.zab.protocol.replica.FailureVotes.Reach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -41,7 +40,7 @@ final class VotingCluster {
         int size = new int[] {1, 2, 3, 3, 3, 4, 5, 5, 5}[random.nextInt(9)];
         unstable = random.nextBoolean();
         for (int id = 1, last = size + random.nextInt(3); id <= last; id++) {
-            nodes.add(new Node(id, id == 1 || random.nextInt(3) > 0 ? Reach.ANSWERS : any(Reach.values())));
+            nodes.add(new Node(id, id == 1 || random.nextInt(5) > 0));
         }
         nodes.subList(0, size).forEach(node -> voters.add(node.id));
         int rarity = any(new Integer[] {2, 8, 40, 1000});
@@ -83,7 +82,7 @@ final class VotingCluster {
             any(running).poll();
         }
         heal(running);
-        if (isMajority(voter -> voter.reach != Reach.DISCONNECTED)) {
+        if (isMajority(Node::runs)) {
             assertThat(running).as("each question is decided").noneMatch(node -> node.votes.hasOpenQuestion());
         }
         if (!unstable && isMajority(Node::runs)) {
@@ -122,7 +121,7 @@ final class VotingCluster {
 
     private final class Node {
         final PeerId id;
-        final Reach reach;
+        final boolean up;
         final Ending[] endings = new Ending[COMMANDS + 1];
         final Set<PeerId> cutOff = new TreeSet<>();
 
@@ -135,21 +134,21 @@ final class VotingCluster {
         int replayEnd;
         long firstFailureAt = Long.MAX_VALUE;
 
-        Node(int number, Reach reach) {
+        Node(int number, boolean up) {
             this.id = PeerId.of(number);
-            this.reach = reach;
+            this.up = up;
             this.votes = newVotes();
         }
 
         FailureVotes newVotes() {
             return new FailureVotes(
                     id,
-                    peer -> cutOff.contains(peer) ? Reach.DISCONNECTED : node(peer).reach,
+                    peer -> !cutOff.contains(peer) && node(peer).up,
                     (to, note) -> network.add(() -> node(to).receive(id, note)));
         }
 
         boolean runs() {
-            return reach == Reach.ANSWERS;
+            return up;
         }
 
         boolean serves() {
@@ -220,9 +219,7 @@ final class VotingCluster {
                 expiredWaits++;
                 return;
             }
-            assertThat(isMajority(voter -> voter.reach != Reach.DISCONNECTED))
-                    .as("a majority has replied")
-                    .isTrue();
+            assertThat(isMajority(Node::runs)).as("a majority has replied").isTrue();
             assertThat(unstable || !isContradicted(command))
                     .as("no caller is misled about %d", command)
                     .isTrue();
