@@ -96,20 +96,6 @@ class TraceTest {
     }
 
     @Test
-    void clientOfProtocolOneGetsTheMessageAndNoContext() {
-        ScriptedClient client = cluster.connect(2, "any");
-        client.protocol = 1;
-        client.wire.reset();
-        offer("order", PLAIN, "context");
-
-        Delivery<String> delivery =
-                cluster.await(queue(client.zab).take(DAY, DAY)).orElseThrow();
-
-        assertThat(delivery.value()).isEqualTo("order");
-        assertThat(traceOf(delivery)).isEmpty();
-    }
-
-    @Test
     void contextIsChargedToItsNamespaceUntilTheMessageIsGone() {
         long plain = offer("order", PLAIN, "");
         long without = cluster.usedBytes();

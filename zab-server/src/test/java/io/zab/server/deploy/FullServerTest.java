@@ -132,8 +132,7 @@ class FullServerTest {
         List<StalledClient> clients = new ArrayList<>();
         while (true) {
             int i = clients.size();
-            var next = closeLater(
-                    new StalledClient(servers.clientPort(1), Servers.tokenOf(TENANTS.get(i % 2)), 1 + i / 2 % 2));
+            var next = closeLater(new StalledClient(servers.clientPort(1), Servers.tokenOf(TENANTS.get(i % 2))));
             if (!next.beginAttach()) {
                 return clients;
             }

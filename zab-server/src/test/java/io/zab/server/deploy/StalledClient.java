@@ -23,7 +23,7 @@ final class StalledClient implements AutoCloseable {
     private final DataOutputStream out;
     private final DataInputStream in;
 
-    StalledClient(int port, String token, int protocol) throws IOException {
+    StalledClient(int port, String token) throws IOException {
         socket.setReceiveBufferSize(4096);
         socket.setSoTimeout((int) ChildJvm.DEADLINE.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -31,7 +31,7 @@ final class StalledClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
         out.writeInt(GREETING);
         send(new Frame.Hello(
-                protocol, token, Application.UNNAMED, "", Duration.ofHours(1).toNanos(), false));
+                Frame.PROTOCOL, token, Application.UNNAMED, "", Duration.ofHours(1).toNanos(), false));
         in.readInt();
     }
 

@@ -8,7 +8,6 @@ import io.zab.transport.netty.frames.FrameSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -197,16 +196,5 @@ class FramePortTest {
         new Client(plain.address().getPort(), null, new byte[] {1}).assertClosed("closed the connection");
         plain.close();
         new Client(plain, null).assertClosed("cannot be reached");
-    }
-
-    @Test
-    void clientUnderstandsThatAnOlderServerIsFull() throws Exception {
-        try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-            Client client = new Client(server.getLocalPort(), null, new byte[1]);
-            try (Socket accepted = server.accept()) {
-                accepted.getOutputStream().write(new byte[] {'z', 'a', 'b', 2, 'z', 'a', 'b', 3});
-                client.assertClosed("limit of connections");
-            }
-        }
     }
 }

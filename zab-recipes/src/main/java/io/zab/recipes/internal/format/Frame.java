@@ -7,7 +7,7 @@ import java.util.UUID;
 
 /** The messages between a client and a server. A released frame never changes; a later protocol version adds frames. */
 public sealed interface Frame {
-    /** The newest protocol version. */
+    /** The protocol version. A server refuses a client that speaks only an earlier one. */
     int PROTOCOL = 2;
 
     /** The most queries of a connection that are not answered. */
@@ -99,7 +99,7 @@ public sealed interface Frame {
     @Tag(26)
     record Passed(long number, long zxid, int payloadBytesMax, int commandWindowBytes) implements Frame {}
 
-    /** A page of the answer to a query or a subscription. Answers interleave only from protocol 2. */
+    /** A page of the answer to a query or a subscription. The pages of different answers may interleave. */
     @Tag(27)
     record Answered(long number, long zxid, List<View> parts, boolean last) implements Frame {}
 
@@ -112,34 +112,25 @@ public sealed interface Frame {
         String message();
     }
 
-    /** Ends a link of protocol 1, or one whose token the server has not accepted. */
+    /** Ends a link whose hello the server has not accepted. */
     @Tag(28)
     record Bye(Reason reason, String message) implements End {
-        /** Begins the message of a server that has no quorum. */
-        public static final String NOT_READY = "the server is not ready: ";
-
-        /** Protocol 1 has no code for this, so only the text shows it. */
         @Override
         public Obstacle obstacle() {
-            if (reason != Reason.UNAVAILABLE) {
-                return Obstacle.OTHER;
-            } else if (message.startsWith(NOT_READY)) {
-                return Obstacle.NO_QUORUM;
-            }
-            return message.contains("zab finish-upgrade") ? Obstacle.HELD_UPGRADE : Obstacle.OTHER;
+            return Obstacle.OTHER;
         }
     }
 
-    /** Protocol 2: the version of the replicated state. It precedes {@link Attached}, and follows each rise. */
+    /** The version of the replicated state. It precedes {@link Attached}, and follows each rise. */
     @Tag(29)
     record Active(int version) implements Frame {}
 
-    /** Protocol 2: replaces {@link Bye}. */
+    /** Ends a link whose hello the server has accepted. */
     @Tag(120)
     record Closing(Reason reason, Obstacle obstacle, String message) implements End {}
 
     /**
-     * Protocol 2: why the server's newest version of the state is not active. It follows {@link Active}.
+     * Why the server's newest version of the state is not active. It follows {@link Active}.
      *
      * @param held whether the version waits for an operator
      */
@@ -147,7 +138,7 @@ public sealed interface Frame {
     record Inactive(boolean held, String cause) implements Frame {}
 
     /**
-     * Protocol 2: the token's account has no memory for a query or a subscription. The client discards the pages that it has
+     * The token's account has no memory for a query or a subscription. The client discards the pages that it has
      * of the answer, and may ask again.
      *
      * @param cause empty if it is that of the link's previous such frame

@@ -94,10 +94,7 @@ public sealed interface Query {
     @Tag(23)
     record NamespaceConflict(long session, Application application) implements Query {}
 
-    /**
-     * Three amounts: the limit, what is free below the cluster's limit, and the overhead that would not lower it. Up to
-     * release 0.6.0, servers send only the first, and clients ignore the others.
-     */
+    /** Three amounts: the limit, what is free below the cluster's limit, and the overhead that would not lower it. */
     @Tag(24)
     record LimitBytes() implements Query {}
 }

@@ -90,7 +90,7 @@ public sealed interface View {
             boolean revoked,
             Optional<JobRow.Run> givenBack)
             implements OfClaim {
-        /** Keeps the wait below a second, which is the shortest {@code startWithin}. Older servers send later places. */
+        /** Keeps the wait below a second, which is the shortest {@code startWithin}. */
         public static final int LAST_PLACE = 14;
     }
 
@@ -100,7 +100,7 @@ public sealed interface View {
     @Tag(8)
     record LostItem(ClaimId owner, String name) implements View {}
 
-    /** Precedes the {@link Taken} of a message that has a trace context, from protocol 2 on. */
+    /** Precedes the {@link Taken} of a message that has a trace context. */
     @Tag(140)
     record Trace(ClaimId take, long id, String trace) implements View {}
 

@@ -30,7 +30,6 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
             queries.add(new Query.QueueLoad(queue, Integer.MAX_VALUE));
         }
         queries.add(new Query.LimitBytes());
-        queries.add(new Query.UsedBytes());
         views.refresh(queries, AGE_MAX, awaitAll);
     }
 
@@ -90,13 +89,6 @@ record RemoteQueueReads(Views views, Map<ClaimId, View.Trace> traces) implements
         Answer limit = views.last(new Query.LimitBytes(), AGE_MAX);
         long[] amounts =
                 limit.all(View.Amount.class).mapToLong(View.Amount::value).toArray();
-        if (amounts.length >= 3) {
-            return new Capacity(amounts[1], amounts[2]);
-        } else if (amounts.length == 0) {
-            return new Capacity(0, 0);
-        }
-        // An older server does not show whether a heap limits. Like its own clients, this one then counts no overhead.
-        Answer used = views.last(new Query.UsedBytes(), AGE_MAX);
-        return new Capacity(used.isEmpty() ? 0 : limit.amount() - used.amount(), Long.MAX_VALUE);
+        return amounts.length < 3 ? new Capacity(0, 0) : new Capacity(amounts[1], amounts[2]);
     }
 }

@@ -251,8 +251,6 @@ public final class FrameSocket {
     private void onWord() {
         if (listener == null) {
             opening.onWord(word);
-        } else if (word == Greeting.FULL) {
-            close("the server has reached its limit of connections. Run fewer clients, or give the servers more heap");
         } else if (word < 1 || word > frameBytesMax) {
             close("it announced a frame of " + Integer.toUnsignedString(word) + " bytes, and the limit is "
                     + frameBytesMax);

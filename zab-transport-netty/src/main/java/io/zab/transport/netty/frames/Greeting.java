@@ -3,16 +3,13 @@ package io.zab.transport.netty.frames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/** The four-byte words that precede the frames of a connection. Their values are frozen. */
+/** The four-byte words that precede the frames of a connection. Their values are frozen, and 0x7A616203 is retired. */
 final class Greeting {
     /** The client's first bytes. The control character makes an HTTP server answer at once. */
     static final int CLIENT = 0x7A616201;
 
     /** The server accepts frames now. */
     static final int READY = 0x7A616202;
-
-    /** Follows the first frame if a server of zab 0.5.0 has no capacity. No frame is this long. */
-    static final int FULL = 0x7A616203;
 
     /** The answer of a TLS port to a plaintext client. */
     static final int NEEDS_TLS = 0x7A616204;

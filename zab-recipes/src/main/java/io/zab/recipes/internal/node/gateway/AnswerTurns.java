@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
  * and pauses the token after a slice, so that records are applied and other tokens are served.
  */
 final class AnswerTurns {
+    /** How many large answers a token may have open. With more, all would finish late. */
+    private static final int LARGE_ANSWERS_MAX = 8;
+
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** This keeps a pause of the process from counting in full. */
@@ -100,7 +103,7 @@ final class AnswerTurns {
 
     private void grantPermits() {
         while (!awaitingPermit.isEmpty()
-                && permitted.size() < awaitingPermit.iterator().next().largeAnswersMax()
+                && permitted.size() < LARGE_ANSWERS_MAX
                 && (permitted.isEmpty() || account.fitsRequests(Frame.ANSWER_WINDOW_BYTES))) {
             Answers next = Admission.takeFirst(awaitingPermit);
             permitted.add(next);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the queries and subscriptions of one connection, as fast as the client confirms them and its token has time. A query
  * is evaluated when its turn comes, so the changes of a subscription are merged. Answers keep their order, except that a query's
- * {@link LargeAnswer} waits for a permit. From protocol 2, other answers also pass between its pages.
+ * {@link LargeAnswer} waits for a permit. Other answers also pass between its pages.
  */
 final class Answers {
     private final Gateway gateway;
@@ -54,7 +54,7 @@ final class Answers {
         }
         Question question = new Question(connection, ask.number(), ask.query(), false, frameBytes);
         // A connection may always have one query, so that it makes progress.
-        if (openQueries > 0 && connection.protocol() >= 2 && !account.fitsRequests(question.charge)) {
+        if (openQueries > 0 && !account.fitsRequests(question.charge)) {
             connection.decline(question, account.explainRefusal("pending reads", "Read less at once"));
             return true;
         }
@@ -87,8 +87,7 @@ final class Answers {
     /** Sends no more of a subscription's answer. */
     void cancel(Question subscription) {
         due.remove(subscription);
-        // A client of protocol 1 would join the rest to the next answer.
-        if (unfinished != null && unfinished.question().equals(subscription) && connection.protocol() >= 2) {
+        if (unfinished != null && unfinished.question().equals(subscription)) {
             unfinished = null;
         }
     }
@@ -113,14 +112,6 @@ final class Answers {
                 && (unfinished != null || !due.isEmpty() || account.turns.isPermitted(this));
     }
 
-    /**
-     * Returns how many large answers the token may have open when this connection begins one. With more, all would finish
-     * late, and a client of protocol 1 discards an answer that misses its deadline.
-     */
-    int largeAnswersMax() {
-        return connection.protocol() < 2 ? 2 : 8;
-    }
-
     boolean isAheadOfSocket() {
         return connection.chargeSocket() > Frame.ANSWER_WINDOW_BYTES / 16;
     }
@@ -128,9 +119,8 @@ final class Answers {
     void sendPage() {
         if (unfinished != null) {
             unfinished = send(unfinished, Frames.nextPart(unfinished.views())) ? null : unfinished;
-        } else if (account.turns.isPermitted(this)
-                && (due.isEmpty() || !largeWasLast || (large != null && connection.protocol() < 2))) {
-            Source source = large != null ? large.source : open(evaluate(nextLargeQuery()));
+        } else if (account.turns.isPermitted(this) && (due.isEmpty() || !largeWasLast)) {
+            Source source = large != null ? large.source : open(evaluate(awaitingPermit.removeFirst()));
             sendLarge(source, Frames.nextPart(source.views()));
         } else {
             largeWasLast = false;
@@ -150,13 +140,6 @@ final class Answers {
         } else {
             awaitingPermit.add(source.question());
         }
-    }
-
-    /** A client of protocol 1 repeats a watch's query after its deadline, and then ignores the answer to the first. */
-    private Question nextLargeQuery() {
-        boolean repeated =
-                connection.protocol() < 2 && awaitingPermit.getFirst().query.equals(awaitingPermit.getLast().query);
-        return repeated ? awaitingPermit.removeLast() : awaitingPermit.removeFirst();
     }
 
     private Source evaluate(Question question) {
@@ -226,9 +209,9 @@ final class Answers {
         }
     }
 
-    /** Declines the query if its answer holds most of the connection's memory. Returns false if it does not, or cannot. */
+    /** Declines the query if its answer holds most of the connection's memory. Returns false if it does not. */
     boolean abandonLargeAnswer(String cause) {
-        if (large == null || connection.protocol() < 2 || large.bytes() < connection.requestBytes() / 2) {
+        if (large == null || large.bytes() < connection.requestBytes() / 2) {
             return false;
         }
         Question query = large.source.question();

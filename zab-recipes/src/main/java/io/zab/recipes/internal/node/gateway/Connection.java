@@ -86,10 +86,6 @@ final class Connection implements Gateway.Accepted {
         return handshake.caller();
     }
 
-    int protocol() {
-        return caller().protocol();
-    }
-
     Account account() {
         return caller().account();
     }
@@ -180,7 +176,7 @@ final class Connection implements Gateway.Accepted {
     }
 
     void sendVersion() {
-        if (isAttached() && caller().protocol() >= 2) {
+        if (isAttached()) {
             send(new Frame.Active(node.state().version()));
             gateway.inactive.ifPresent(this::send);
         }
@@ -360,8 +356,7 @@ final class Connection implements Gateway.Accepted {
         List<View> limited = new ArrayList<>(views.size());
         for (View view : views) {
             if (view instanceof View.Taken taken) {
-                String trace =
-                        caller().protocol() >= 2 ? node.parts().queues().traces.of(taken.id()) : "";
+                String trace = node.parts().queues().traces.of(taken.id());
                 if (!trace.isEmpty()) {
                     limited.add(new View.Trace(taken.claim(), taken.id(), trace));
                 }
@@ -433,8 +428,8 @@ final class Connection implements Gateway.Accepted {
         }
         gateway.admission.cancelUrgent(this);
         gateway.forget(this);
-        boolean hasCodes = isAuthenticated() && caller().protocol() >= 2;
-        link.send(Frames.encode(hasCodes ? new Frame.Closing(reason, obstacle, why) : new Frame.Bye(reason, why)));
+        link.send(Frames.encode(
+                isAuthenticated() ? new Frame.Closing(reason, obstacle, why) : new Frame.Bye(reason, why)));
         link.close();
     }
 

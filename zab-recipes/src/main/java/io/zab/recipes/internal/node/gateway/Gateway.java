@@ -13,10 +13,8 @@ import io.zab.recipes.internal.process.RecipeProcess;
 import io.zab.recipes.internal.process.StateListener;
 import io.zab.recipes.internal.state.Clients;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -43,10 +41,6 @@ public final class Gateway {
 
     private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private static final long TURN_AWAY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    private record TurnedAway(long neededBytes, String cause) {}
-
     final RecipeNode node;
     final RecipeProcess process;
     final Supplier<@Nullable String> clusterId;
@@ -62,7 +56,6 @@ public final class Gateway {
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final Set<Connection> awaitingBarrier = new LinkedHashSet<>();
     private final Set<Connection> batch = new LinkedHashSet<>();
-    private final Map<String, TurnedAway> turnedAway = new HashMap<>();
     private int version;
     private long batchDueAt;
     private boolean reading;
@@ -198,23 +191,6 @@ public final class Gateway {
 
     private void closeAll(String why) {
         List.copyOf(connections).forEach(connection -> connection.close(Frame.Reason.UNAVAILABLE, why));
-    }
-
-    /** Closes a link of protocol 1 whose subscriptions do not fit. Each new link would only repeat that. */
-    void turnAway(Connection connection, long bytes, String cause) {
-        String key = connection.key();
-        // The client may have had more subscriptions to send.
-        TurnedAway entry = new TurnedAway(2 * bytes, cause);
-        turnedAway.put(key, entry);
-        process.scheduler().after(TURN_AWAY_NANOS, () -> turnedAway.remove(key, entry));
-        connection.close(Frame.Reason.UNAVAILABLE, cause);
-    }
-
-    /** Returns why the client must not attach yet, or null. It then reports that it is not ready, or finds another server. */
-    @Nullable
-    String checkTurnedAway(Connection connection) {
-        TurnedAway entry = turnedAway.get(connection.key());
-        return entry == null || connection.account().fitsSubscriptions(entry.neededBytes()) ? null : entry.cause();
     }
 
     void forget(Connection connection) {

@@ -50,11 +50,6 @@ final class Handshake {
             return account.rights;
         }
 
-        /** Returns the protocol version in use. The server sends no frame or view of a later one. */
-        int protocol() {
-            return Math.min(hello.protocol(), Frame.PROTOCOL);
-        }
-
         /** Returns how long the client may be silent. A slow one keeps its link for most of its lease. */
         long silenceLimitNanos() {
             return Math.max(hello.leaseNanos() / 3, hello.leaseNanos() - MOVE_NANOS);
@@ -125,7 +120,7 @@ final class Handshake {
     }
 
     private void closeAsNotReady(String why) {
-        connection.close(Frame.Reason.UNAVAILABLE, Frame.Obstacle.NO_QUORUM, Frame.Bye.NOT_READY + why);
+        connection.close(Frame.Reason.UNAVAILABLE, Frame.Obstacle.NO_QUORUM, "the server is not ready: " + why);
     }
 
     private void authenticate(Frame.Hello hello) {
@@ -136,10 +131,15 @@ final class Handshake {
                     "the server has no such client token. Check zab.token and the server's token file");
             return;
         }
-        Refusal refusal = Checks.first(
-                Checks.range("the protocol version", hello.protocol(), 1, Integer.MAX_VALUE),
-                Frames.checkLease(hello.leaseNanos()),
-                rights.checkApplication(hello.application()));
+        if (hello.protocol() < Frame.PROTOCOL) {
+            connection.close(
+                    Frame.Reason.REFUSED,
+                    "the client speaks protocol " + hello.protocol() + ", but the server needs protocol "
+                            + Frame.PROTOCOL + ". Upgrade the client's zab library");
+            return;
+        }
+        Refusal refusal =
+                Checks.first(Frames.checkLease(hello.leaseNanos()), rights.checkApplication(hello.application()));
         if (refusal != null) {
             connection.close(Frame.Reason.REFUSED, refusal.message());
             return;
@@ -170,7 +170,7 @@ final class Handshake {
         } else if (process.isActive(Feature.CLIENTS)) {
             phase = Phase.WELCOMED;
             connection.send(new Frame.Welcome(
-                    caller().protocol(),
+                    Frame.PROTOCOL,
                     cluster,
                     process.settings().self().value(),
                     zxid,
@@ -193,11 +193,6 @@ final class Handshake {
         gateway.accounts.add(caller().account(), connection, false);
         long generation = attach.generation();
         key = hash(attach.secret() + "/" + attach.identity());
-        String shortage = gateway.checkTurnedAway(connection);
-        if (shortage != null) {
-            connection.close(Frame.Reason.UNAVAILABLE, shortage);
-            return;
-        }
         List<String> namespaces = caller().rights().namespaces();
         var command =
                 new ClientCommand.Attach(key, generation, namespaces.contains(Rights.ANY) ? List.of() : namespaces);

@@ -7,10 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The subscriptions of one connection. Those beyond the token's account are declined, and the client asks for them again. A
- * client of protocol 1 would keep stale values instead, so it loses its link.
- */
+/** The subscriptions of one connection. Those beyond the token's account are declined, and the client asks for them again. */
 final class Subscriptions {
     private static final long NONE_DECLINED = Long.MAX_VALUE;
 
@@ -85,12 +82,7 @@ final class Subscriptions {
 
     private void decline(Question question) {
         firstDeclined = Math.min(firstDeclined, question.number);
-        String cause = account.explainRefusal("settings and watches", "Watch a common prefix instead");
-        if (connection.protocol() >= 2) {
-            connection.decline(question, cause);
-        } else {
-            gateway.turnAway(connection, bytes + question.charge, cause);
-        }
+        connection.decline(question, account.explainRefusal("settings and watches", "Watch a common prefix instead"));
     }
 
     /** Declines the newest subscriptions: at least one, and up to this size. */
@@ -105,10 +97,10 @@ final class Subscriptions {
 
     /**
      * Returns whether the client must be told of a change under the prefix. One notice lasts until it fetches the changes,
-     * so a write costs nothing for the watches that are behind. A new watch of protocol 1 may begin without a fetch.
+     * so a write costs nothing for the watches that are behind.
      */
     boolean needsNotice(String prefix) {
-        return connection.protocol() < 2 || notified.add(prefix);
+        return notified.add(prefix);
     }
 
     void onFetched(String prefix) {

@@ -30,7 +30,7 @@ final class Turn {
         triggered = job.agenda().triggered();
         // If the last run was this runner's, those before it may still be silent.
         boolean ranLast = job.past().run().runner().equals(view.claim());
-        delayMillis = MILLIS_PER_PLACE * Math.min(view.place(), ranLast ? 1 : View.Runner.LAST_PLACE);
+        delayMillis = MILLIS_PER_PLACE * (ranLast ? Math.min(view.place(), 1) : view.place());
     }
 
     /** Notes that this runner does not compete, so its wait begins again when it does. */

@@ -20,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 3 has a heap of 8 MiB, in which a token has room for about 1,700 of these watches and 1 MiB of requests. */
 class AccountsTest {
@@ -52,20 +50,10 @@ class AccountsTest {
     }
 
     private ScriptedClient connect(String token) {
-        return connect(token, 2);
-    }
-
-    private ScriptedClient connect(String token, int protocol) {
         server.heapBytes = 8 << 20;
         server.gateway();
         server.heapBytes = Long.MAX_VALUE; // The recipes' budget stays as it is.
-        ScriptedClient client = cluster.connect(3, token);
-        if (protocol == 1) {
-            client.protocol = 1;
-            client.wire.reset();
-            cluster.advance(SECOND);
-        }
-        return client;
+        return cluster.connect(3, token);
     }
 
     private List<Watch> watch(ScriptedClient client, int count, Seen seen) {
@@ -87,6 +75,17 @@ class AccountsTest {
     /** The server's key-value store stands in for the state. */
     private void setStateFull(boolean full) {
         server.recipes.heap().shareWithStore(() -> full ? Long.MAX_VALUE / 2 : 0);
+    }
+
+    @Test
+    void clientOfProtocol1IsRefusedWithTheRemedy() {
+        ScriptedClient client = connect("a");
+        client.protocol = 1;
+        client.wire.reset();
+        cluster.advance(ScriptedCluster.LEASE);
+
+        assertThat(client.host.health().problem()).contains("speaks protocol 1", "Upgrade the client");
+        assertThat(client.host.health().attachments()).isEqualTo(1);
     }
 
     // ---- Subscriptions
@@ -159,21 +158,6 @@ class AccountsTest {
     }
 
     @Test
-    void clientOfProtocol1IsNotReadyUntilItsWatchesFit() {
-        List<Watch> first = watch(connect("a"), 1200, new Seen());
-        ScriptedClient client = connect("a", 1);
-        Seen seen = new Seen();
-        watch(client, 1200, seen);
-        cluster.advance(ScriptedCluster.LEASE.multipliedBy(3));
-        assertThat(client.host.health().problem()).contains("share of the server's heap");
-        assertThat(client.host.health().attachments()).isEqualTo(2);
-
-        first.forEach(Watch::close);
-        cluster.advance(SECOND.multipliedBy(2));
-        assertThat(seen.resets).hasSize(1200);
-    }
-
-    @Test
     void watchThatIsBehindCostsAWriteNothing() {
         ScriptedClient client = connect("a");
         Seen seen = new Seen();
@@ -231,12 +215,11 @@ class AccountsTest {
         return seen;
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void manyResetsTakeTurnsAndEachShowsOneRevision(int protocol) {
+    @Test
+    void manyResetsTakeTurnsAndEachShowsOneRevision() {
         putKeys(100, 10_000);
         List<ScriptedClient> clients =
-                Stream.generate(() -> connect("a", protocol)).limit(20).toList();
+                Stream.generate(() -> connect("a")).limit(20).toList();
         List<Seen> watchers = clients.stream().map(this::beginStalledReset).toList();
         put("key99", 1);
         cluster.advance(Duration.ofMillis(300));
@@ -251,7 +234,7 @@ class AccountsTest {
             assertThat(seen.changes).hasSize(seen.resets.get(0).get(99).value().length == 1 ? 0 : 1);
         });
         assertThat(watchers.get(0).changes).hasSize(1);
-        assertThat(clients).allMatch(each -> each.host.health().attachments() == 3 - protocol);
+        assertThat(clients).allMatch(each -> each.host.health().attachments() == 1);
     }
 
     @Test
@@ -266,15 +249,14 @@ class AccountsTest {
         assertThat(seen.resets).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void answerThatKeepsTooManyOldValuesStartsAgain(int protocol) {
+    @Test
+    void answerThatKeepsTooManyOldValuesStartsAgain() {
         putKeys(50, 100_000);
-        ScriptedClient client = connect("a", protocol);
+        ScriptedClient client = connect("a");
         Seen seen = beginStalledReset(client);
         putKeys(50, 1);
         cluster.advance(Duration.ofMillis(300));
-        assertThat(client.wire.down().isClosed()).isEqualTo(protocol == 1);
+        assertThat(client.wire.down().isClosed()).isFalse();
 
         client.wire.down().held = false;
         cluster.advance(SECOND);
