@@ -3,7 +3,6 @@ package io.zab.storage;
 import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.message.Batch;
 import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
@@ -38,7 +37,6 @@ public final class DiskStore implements Store {
     private final Recovered recovered;
     private final MetaWriter meta;
     private final SegmentedLog log;
-    private final DirectoryFormat format;
     private final Housekeeping housekeeping;
     private final SpareSegments spares;
 
@@ -63,9 +61,8 @@ public final class DiskStore implements Store {
         snapshots = new Snapshots(disk);
         exports = new Exports(disk);
         segmentFiles = new SegmentCreator(disk);
-        format = new DirectoryFormat(disk, opened.identity());
         housekeeping = new Housekeeping(background);
-        spares = new SpareSegments(disk, segmentBytes, salts, format, meta, housekeeping, syncs);
+        spares = new SpareSegments(disk, segmentBytes, salts, meta, housekeeping, syncs);
     }
 
     /** Opens a directory for a caller that does all the work on its own thread, and keeps no spares. */
@@ -124,7 +121,6 @@ public final class DiskStore implements Store {
         requireNotFailed();
         try {
             if (op instanceof StoreOp.Append append) {
-                raiseFormatFor(append.batch());
                 log.append(append.batch());
             } else if (op instanceof StoreOp.SavePromise save) {
                 savePromise(save);
@@ -146,13 +142,6 @@ public final class DiskStore implements Store {
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
             throw e;
-        }
-    }
-
-    /** A version without mounts must refuse this directory before it can meet a record that it cannot apply. */
-    private void raiseFormatFor(Batch batch) throws IOException {
-        if (format.isBelow(Identity.FORMAT_WITH_MOUNTS) && batch.usesMounts()) {
-            format.raiseTo(Identity.FORMAT_WITH_MOUNTS);
         }
     }
 

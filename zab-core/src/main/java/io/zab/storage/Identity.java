@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   zab data directory
- *   format=1            2 once the log may hold records of mounts, 3 once it may have recycled segments
+ *   format=3            a start raises the formats 1 and 2
  *   cluster=orders
  *   peer=1
  *   storage=2f1c...     chosen at random when the directory is created
@@ -30,11 +30,9 @@ import java.util.zip.CRC32C;
 record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, int format) {
     static final String NAME = "identity";
     static final String TEMPORARY = "identity.tmp";
-    static final int FORMAT_WITH_MOUNTS = 2;
-    static final int FORMAT_WITH_RECYCLING = 3;
 
     /** The newest format. Each format allows all that the earlier ones do. */
-    static final int FORMAT = FORMAT_WITH_RECYCLING;
+    static final int FORMAT = 3;
 
     private static final String BEGINNING = "zab data directory\nformat=";
     private static final int MAX_BYTES = 64 * 1024;
@@ -45,13 +43,12 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
     private static final Pattern FORM = Pattern.compile("(zab data directory\nformat=[0-9]+\ncluster=([^\n]*)\n"
             + "peer=([0-9]{1,9})\nstorage=([0-9a-f-]{36})\n(?:quarantine=([1-9][0-9]{0,8})\n)?)crc32c=([0-9a-f]{8})\n");
 
-    /** A new directory has format 1, so that older versions can open it. */
     Identity(String cluster, PeerId peer, StorageId storage, int quarantine) {
-        this(cluster, peer, storage, quarantine, 1);
+        this(cluster, peer, storage, quarantine, FORMAT);
     }
 
-    Identity withFormat(int raised) {
-        return new Identity(cluster, peer, storage, quarantine, raised);
+    Identity withNewestFormat() {
+        return new Identity(cluster, peer, storage, quarantine);
     }
 
     /** Writes the file atomically and durably. */

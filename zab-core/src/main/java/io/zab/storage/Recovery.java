@@ -38,7 +38,7 @@ final class Recovery {
      * @param metaFile the open meta file, whose newest slot is durable
      * @param log the log, fully durable and with an empty newest segment
      */
-    record Opened(Identity identity, DiskFile metaFile, Meta meta, SegmentedLog log, Recovered recovered) {}
+    record Opened(DiskFile metaFile, Meta meta, SegmentedLog log, Recovered recovered) {}
 
     Recovery(Disk disk, long segmentBytes, AtomicLong syncs) {
         this.disk = disk;
@@ -94,6 +94,9 @@ final class Recovery {
             LogScan scan = LogScan.read(disk, found.meta(), new LogSummary(snapshot));
             found.notes().forEach(note -> warn("{}: {}", disk.describe(), note));
             try {
+                if (identity.format() < Identity.FORMAT) {
+                    identity.withNewestFormat().write(disk);
+                }
                 return repair(identity, metaFile, found.meta(), snapshot, scan);
             } catch (IOException | RuntimeException e) {
                 scan.close();
@@ -287,7 +290,7 @@ final class Recovery {
                 scan.summary().configurations(),
                 meta.committed(),
                 identity.quarantine());
-        return new Opened(identity, metaFile, meta, log, recovered);
+        return new Opened(metaFile, meta, log, recovered);
     }
 
     /**

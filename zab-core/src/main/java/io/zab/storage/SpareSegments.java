@@ -33,7 +33,6 @@ final class SpareSegments implements AutoCloseable {
     private final Disk disk;
     private final long segmentBytes;
     private final LongSupplier salts;
-    private final DirectoryFormat format;
     private final MetaWriter meta;
     private final Housekeeping housekeeping;
     private final AtomicLong syncs;
@@ -45,18 +44,19 @@ final class SpareSegments implements AutoCloseable {
     /** The spare that {@code meta} names, until the log takes it. */
     private final AtomicReference<@Nullable Spare> ready = new AtomicReference<>();
 
+    /** Whether this process has kept a segment. Until then, the log may be too short to need a spare. */
+    private volatile boolean hasRecycled;
+
     SpareSegments(
             Disk disk,
             long segmentBytes,
             LongSupplier salts,
-            DirectoryFormat format,
             MetaWriter meta,
             Housekeeping housekeeping,
             AtomicLong syncs) {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.salts = salts;
-        this.format = format;
         this.meta = meta;
         this.housekeeping = housekeeping;
         this.syncs = syncs;
@@ -78,9 +78,9 @@ final class SpareSegments implements AutoCloseable {
         prepareNextRoll();
     }
 
-    /** Queues the step that makes a spare ready. That alone is no reason to raise the directory's format. */
+    /** Queues the step that makes a spare ready. */
     private void prepareNextRoll() throws IOException {
-        if (demand.exists() && !format.isBelow(Identity.FORMAT_WITH_RECYCLING)) {
+        if (demand.exists() && hasRecycled) {
             housekeeping.add(this::makeReady);
         }
     }
@@ -130,7 +130,7 @@ final class SpareSegments implements AutoCloseable {
     }
 
     private void keep(String path) throws IOException {
-        format.raiseTo(Identity.FORMAT_WITH_RECYCLING);
+        hasRecycled = true;
         long salt = newSalt();
         disk.rename(path, SegmentName.sparePath(salt));
         syncFolder();

@@ -73,8 +73,11 @@ public final class DataFixtureWriter {
         Thread.sleep(2000);
         write(cluster, 540);
         for (int id : FixtureCluster.IDS) {
-            if (!Files.readAllLines(cluster.dataDir(id).resolve("identity")).contains("format=3")) {
-                throw new IllegalStateException("Node " + id + " has reused no segment. Check the disk's free space");
+            try (var log = Files.newDirectoryStream(cluster.dataDir(id).resolve("log"), "*-*-*.log")) {
+                if (!log.iterator().hasNext()) {
+                    throw new IllegalStateException(
+                            "Node " + id + " has reused no segment. Check the disk's free space");
+                }
             }
         }
         haltWithProposalsInFlight(cluster, 10);

@@ -313,11 +313,10 @@ class MountTest {
     }
 
     @Test
-    void formatsStayAtOneUntilTheFirstActivation(@TempDir Path directory) throws Exception {
+    void snapshotFormatStaysAtOneUntilTheFirstActivation(@TempDir Path directory) throws Exception {
         try (ZabNode node = single(directory).stateMachine(new Journal()).start()) {
             awaitSnapshot(directory, 1, () -> node.propose(new byte[] {'a'}).get());
         }
-        assertThat(directory.resolve("identity")).content().contains("format=1");
 
         Mount<Command, Long, Sum> first = sum(1);
         Journal journal = new Journal();
@@ -327,7 +326,6 @@ class MountTest {
             awaitSnapshot(directory, 2, () -> first.propose(new Command.Add(1)).get());
             total = first.<Long>read(sum -> sum.total).get();
         }
-        assertThat(directory.resolve("identity")).content().contains("format=2");
 
         Mount<Command, Long, Sum> second = sum(1);
         Journal restored = new Journal();

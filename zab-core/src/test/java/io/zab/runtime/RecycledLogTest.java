@@ -7,7 +7,6 @@ import io.zab.Zxid;
 import io.zab.runtime.BackupNodes.Running;
 import io.zab.storage.Inspection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +38,6 @@ class RecycledLogTest extends BackupFixture {
         BackupNodes.State state = node.state();
         node.node().close();
 
-        assertThat(Files.readString(data.resolve("identity"))).contains("format=3");
         assertThat(logFiles()).noneMatch(name -> name.startsWith("next-"));
         assertThat(Inspection.of(data).isSound()).isTrue();
         assertThat(Backups.salvage(data, new Journal(), List.of(BackupNodes.sum()), file))

@@ -40,7 +40,7 @@ class FormatsTest {
 
     @Test
     void identityFormatIsStable() throws IOException {
-        new Identity("orders", PeerId.of(1), Histories.STORAGE, 0).write(disk);
+        new Identity("orders", PeerId.of(1), Histories.STORAGE, 0, 1).write(disk);
         assertThat(text("identity"))
                 .isEqualTo("zab data directory\nformat=1\ncluster=orders\npeer=1\n"
                         + "storage=00000000-0000-0007-0000-000000000007\ncrc32c=e84b404f\n");
@@ -48,12 +48,25 @@ class FormatsTest {
 
     @Test
     void identityWithQuarantineFormatIsStable() throws IOException {
-        Identity identity = new Identity("orders", PeerId.of(1), Histories.STORAGE, 3);
+        Identity identity = new Identity("orders", PeerId.of(1), Histories.STORAGE, 3, 1);
         identity.write(disk);
         assertThat(text("identity"))
                 .isEqualTo("zab data directory\nformat=1\ncluster=orders\npeer=1\n"
                         + "storage=00000000-0000-0007-0000-000000000007\nquarantine=3\ncrc32c=2445fdc0\n");
         assertThat(Identity.read(disk)).isEqualTo(identity);
+    }
+
+    @Test
+    void startRaisesAnEarlierFormatAndKeepsTheIdentity() throws IOException {
+        for (int format = 1; format <= 2; format++) {
+            InMemoryDisk old = new InMemoryDisk();
+            Histories.open(old).close();
+            new Identity("orders", Histories.PEER, Histories.STORAGE, 0, format).write(old);
+
+            Histories.reopen(old, 1 << 20).close();
+
+            assertThat(Identity.read(old)).isEqualTo(new Identity("orders", Histories.PEER, Histories.STORAGE, 0, 3));
+        }
     }
 
     private String text(String name) throws IOException {

@@ -70,7 +70,7 @@ class NewerFormatTest {
     @Test
     void rejectsIdentityOfNewerFormat() {
         String head = new String(disk.bytes("identity"), StandardCharsets.UTF_8)
-                .replace("format=1", "format=4")
+                .replace("format=3", "format=4")
                 .replaceFirst("crc32c=.*\n", "");
         CRC32C crc = new CRC32C();
         crc.update(head.getBytes(StandardCharsets.UTF_8));

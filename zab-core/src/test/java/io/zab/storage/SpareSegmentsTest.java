@@ -80,18 +80,16 @@ class SpareSegmentsTest {
     }
 
     @Test
-    void keepsAtMostFiveSparesAndRaisesTheFormatForTheFirst() throws IOException {
+    void keepsAtMostFiveSpares() throws IOException {
         log.start().fill(9);
-        assertThat(Identity.read(disk).format()).isEqualTo(1);
 
         log.withSpares(0);
 
         assertThat(log.spares()).hasSize(5);
-        assertThat(Identity.read(disk).format()).isEqualTo(3);
     }
 
     @Test
-    void slowLogKeepsNoSparesAndItsFormat() throws IOException {
+    void slowLogKeepsNoSpares() throws IOException {
         log.start();
         for (int i = 0; i < 3; i++) {
             passSeconds(SpareDemand.FILL_SECONDS_MAX + 1);
@@ -102,7 +100,6 @@ class SpareSegmentsTest {
         log.finishHousekeeping();
 
         assertThat(disk.list("log")).hasSize(1);
-        assertThat(Identity.read(disk).format()).isEqualTo(1);
     }
 
     @Test

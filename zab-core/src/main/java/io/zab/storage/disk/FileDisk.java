@@ -313,7 +313,7 @@ public final class FileDisk implements Disk {
         openedKeys.remove(name);
     }
 
-    static boolean isSegment(String name) {
+    private static boolean isSegment(String name) {
         return name.startsWith(LOG_FOLDER + "/");
     }
 

@@ -8,16 +8,9 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The obsolete files that wait until another program closes them. The next start finds those that are left. Thread-safe.
- *
- * <p>Segments are deleted oldest first, because versions up to 0.3.0 take a gap between them for corruption.
- */
+/** The obsolete files that wait until another program closes them. The next start finds those that are left. Thread-safe. */
 final class PostponedDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(PostponedDeletions.class);
-
-    /** With more files waiting, the order is given up, so that one reader cannot fill the disk. */
-    static final int ORDERED_MAX = 32;
 
     interface Deleter {
         /** Returns false if the file is in use. */
@@ -27,7 +20,6 @@ final class PostponedDeletions {
     private final Path root;
     private final Deleter deleter;
 
-    /** Names sort by zxid. */
     private final SortedSet<String> names = new TreeSet<>();
 
     PostponedDeletions(Path root, Deleter deleter) {
@@ -54,17 +46,9 @@ final class PostponedDeletions {
     }
 
     synchronized void retry() throws IOException {
-        boolean olderSegmentStays = false;
         for (Iterator<String> waiting = names.iterator(); waiting.hasNext(); ) {
-            String name = waiting.next();
-            boolean segment = FileDisk.isSegment(name);
-            if (segment && olderSegmentStays && names.size() <= ORDERED_MAX) {
-                continue;
-            }
-            if (deleter.tryDelete(name)) {
+            if (deleter.tryDelete(waiting.next())) {
                 waiting.remove();
-            } else {
-                olderSegmentStays |= segment;
             }
         }
     }

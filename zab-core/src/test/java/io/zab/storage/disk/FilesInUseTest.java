@@ -22,21 +22,13 @@ class FilesInUseTest {
             new PostponedDeletions(Path.of("data"), name -> !inUse.contains(name) && deleted.add(name));
 
     @Test
-    void segmentsWaitForAnOlderOneAndSnapshotsDoNot() throws IOException {
+    void onlyTheFilesInUseWait() throws IOException {
         for (String name : List.of("log/0", "log/1", "snapshots/0", "snapshots/1")) {
             deletions.add(name);
         }
         inUse.clear();
         deletions.retry();
-        assertThat(deleted).containsExactly("snapshots/1", "log/0", "log/1", "snapshots/0");
-    }
-
-    @Test
-    void oneReaderHoldsBackABoundedNumberOfSegments() throws IOException {
-        for (int i = 0; i < 100; i++) {
-            deletions.add("log/" + i);
-        }
-        assertThat(deleted).hasSize(100 - PostponedDeletions.ORDERED_MAX);
+        assertThat(deleted).containsExactly("log/1", "snapshots/1", "log/0", "snapshots/0");
     }
 
     @Test
