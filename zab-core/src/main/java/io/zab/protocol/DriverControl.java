@@ -17,13 +17,6 @@ public interface DriverControl {
     /** Makes the node stop if it cannot capture a state on the heap, so that a test notices the mistake. */
     void stopIfSnapshotThrows();
 
-    /**
-     * Makes the node treat a cut like any other poor link, unless the application has asked for transfers on poor links. A test
-     * that cuts a link for a few seconds usually wants a follower to fall behind, and the leader to stay. If the application has asked,
-     * a cut counts as early as with the default follower timeout, because a test cluster raises that only to survive stalls.
-     */
-    default void gradeCutsSlowlyByDefault() {}
-
     /** Stops the node after its current round of inputs, without finishing requests or transferring leadership. */
     void halt();
 

@@ -135,7 +135,6 @@ final class ClusterNodes<T extends @Nullable Object> {
         ZabNode node = builder.transport(transport).start();
         ((DriverControl) node).observeTransactions(transactions::add);
         ((DriverControl) node).stopIfSnapshotThrows();
-        ((DriverControl) node).gradeCutsSlowlyByDefault();
         nodes.put(id, new Incarnation<>(builder, node, transport, value));
     }
 

@@ -298,8 +298,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /**
      * Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. A leader at either
-     * end gives way to a third voter after about 8 s. If the setup function calls {@code transferOnPoorLinks(true)}, it does so
-     * after about 1 s, as with the default timeouts. With {@code transferOnPoorLinks(false)} it stays.
+     * end gives way to a third voter after the follower timeout. With {@code transferOnPoorLinks(false)} it stays.
      */
     public synchronized void cutOneWay(int from, int to) {
         nodes.requireOpen();

@@ -197,20 +197,8 @@ class TestClusterTest {
     }
 
     @Test
-    void followerThatIsCutFromTheLeaderStaysOutForSecondsAndThenServesAgain() {
+    void followerThatIsCutFromTheLeaderServesAgain() {
         try (TestCluster<Sum> cluster = TestCluster.start(3, Sum::addTo)) {
-            cluster.awaitConverged();
-            long began = System.nanoTime();
-
-            assertThat(readBehindACut(cluster).join()).isZero();
-
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(6));
-        }
-    }
-
-    @Test
-    void followerThatIsCutFromTheLeaderServesAgainIfTheSetupAsksForTheTransfer() {
-        try (TestCluster<Sum> cluster = TestCluster.start(3, builder -> Sum.addTo(builder.transferOnPoorLinks(true)))) {
             assertThat(readBehindACut(cluster).join()).isZero();
         }
     }
