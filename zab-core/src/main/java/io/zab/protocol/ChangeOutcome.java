@@ -17,9 +17,7 @@ public sealed interface ChangeOutcome {
         /** The change is unsafe, or the peer cannot decide it. */
         REFUSED,
         /** The deadline passed while the change waited, as for a node's catch-up. */
-        EXPIRED,
-        /** The reply has no code that this version knows. Leaders up to 0.4.0 send none. */
-        UNSTATED
+        EXPIRED
     }
 
     /** Which other peer may accept a refused request. */

@@ -32,9 +32,6 @@ public interface PayloadLimit {
     /** Reports the request of the process at the other end of a link. */
     void onRequest(PeerId from, long number, int bytes);
 
-    /** Reports that a linked process stops in a cluster with any other limit, as those of 0.3.0 and earlier do. */
-    void onFixed(PeerId from, int bytes);
-
     /** Returns a clause that says why the limit cannot rise, or null if this peer knows no reason. */
     @Nullable
     String obstacle();

@@ -15,7 +15,7 @@ public interface WriteRequest {
         return 0;
     }
 
-    /** Whether the payload travels in a no-op record, which no state machine sees and older versions ignore. */
+    /** Whether the payload travels in a no-op record, which no state machine sees. */
     default boolean isAnnouncement() {
         return false;
     }

@@ -1,15 +1,11 @@
 package io.zab.runtime;
 
-import io.zab.PeerId;
-import io.zab.message.BootId;
 import io.zab.protocol.PayloadLimit;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.peer.Peer;
 import io.zab.runtime.admission.Permits;
 import io.zab.runtime.support.NodeLog;
 import io.zab.transport.Hello;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +17,10 @@ final class PayloadLimitWatch {
     private final Permits permits;
     private final NodeLog log;
 
-    /** The listed peers' processes that accept only their own limit. */
-    private final Map<PeerId, BootId> fixed = new ConcurrentHashMap<>();
-
     /** The limit in this node's log, or 0. */
     private volatile int sealed;
 
-    /** The limit for handshakes until the log has one. */
+    /** The limit for hellos and send queues until the log has one. A linked member of a cluster supplies it. */
     private volatile int assumed;
 
     /** The highest limit of a linked peer. It counts until this node is first ready, because its log is behind. */
@@ -68,7 +61,11 @@ final class PayloadLimitWatch {
     }
 
     synchronized void onLinkedHello(Hello theirs) {
-        onHello(theirs);
+        if (theirs.formation() != null
+                && theirs.payloadBytesMax() > 0
+                && theirs.payloadBytesMax() <= PayloadLimit.BYTES_MAX) {
+            assumed = theirs.payloadBytesMax();
+        }
         int limit = Math.min(theirs.payloadBytesMax(), config.payload().ownMax());
         if (!caughtUp && theirs.formation() != null && limit > reported) {
             permits.allowPayload(limit);
@@ -86,35 +83,7 @@ final class PayloadLimitWatch {
         return Math.max(forHello(), config.payloadBytesMax());
     }
 
-    /** Takes the limit of a peer that has a cluster, because that cluster's older nodes refuse any other. */
-    void onHello(Hello theirs) {
-        if (theirs.formation() != null) {
-            assume(theirs.payloadBytesMax());
-        }
-    }
-
-    void onFixed(PeerId peer, @Nullable BootId process, int bytes) {
-        if (config.addresses().containsKey(peer)) {
-            if (process != null) {
-                fixed.put(peer, process);
-            }
-            assume(bytes);
-        }
-    }
-
-    private void assume(int bytes) {
-        if (bytes > 0 && bytes <= PayloadLimit.BYTES_MAX) {
-            assumed = bytes;
-        }
-    }
-
     // ---- Protocol thread
-
-    void onLinkUp(Peer peer, Hello theirs) {
-        if (theirs.opening().boot().equals(fixed.get(theirs.peer()))) {
-            peer.payloadLimit().onFixed(theirs.peer(), theirs.payloadBytesMax());
-        }
-    }
 
     void update(Peer peer, PeerStatus status, long now) {
         int limit = peer.payloadLimit().current();

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param peer the sender's id
  * @param opening the sender's process and data directory, with the state that the process found at startup
  * @param formation the cluster identity in the sender's log, or else the one that it is pinned to, or null
- * @param payloadBytesMax the cluster's payload limit as far as the sender knows it, which may rise while a link is up.
- *     Only a node with a {@linkplain LinkListener#fixedPayloadLimit fixed limit} refuses a hello with another one
+ * @param payloadBytesMax the cluster's payload limit as far as the sender knows it, which may rise while a link is up
  * @param heartbeat the sender's heartbeat interval; a mismatch causes only a warning
  * @param followerTimeout the sender's follower timeout; a mismatch causes only a warning
  */
@@ -97,7 +96,7 @@ public record Hello(
             Hello listening = mine.listens() ? mine : theirs;
             return "fixed voters admit no observer: peer " + observer.peer + " is an observer, but peer "
                     + listening.peer
-                    + " runs at feature level 1. Restart every voter with dynamicMembership(), and upgrade any that is too old for it";
+                    + " runs at feature level 1. Restart every voter with dynamicMembership()";
         }
         String dynamic = ". To change the voters, first restart every peer with dynamicMembership()";
         if (!mine.voters.contains(theirs.peer)) {

@@ -1,7 +1,6 @@
 package io.zab.transport;
 
 import io.zab.PeerId;
-import io.zab.message.BootId;
 import io.zab.message.ClusterClaim;
 import io.zab.message.Message;
 import java.util.List;
@@ -97,15 +96,6 @@ public interface LinkListener {
      * @param claim the result of that peer's {@link #claim}, or null if the transport does not carry it
      */
     default void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {}
-
-    /**
-     * Called in a handshake with an otherwise acceptable node whose release refuses any payload limit but its
-     * own. This peer's next hello has that limit, unless it knows its cluster's. Without this call, such a node can found
-     * a cluster only with peers that set its limit.
-     *
-     * @param process the process in its hello, or null if it sent only a refusal
-     */
-    default void fixedPayloadLimit(PeerId peer, @Nullable BootId process, int bytes) {}
 
     /**
      * Returns the payload size that a send queue must allow for, if that exceeds the one in this peer's hello. It may

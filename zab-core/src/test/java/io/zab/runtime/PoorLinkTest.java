@@ -144,7 +144,7 @@ class PoorLinkTest {
         return message instanceof Message.LinkPing || message instanceof Message.TimedPing;
     }
 
-    /** Reports each message that a node sends or receives. It passes notes on, like a complete transport of 0.12.0. */
+    /** Reports each message that a node sends or receives. It passes notes on, but no timed pings. */
     private record Tapped(Transport inner, boolean timed, Consumer<Message> tap) implements Transport {
         @Override
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {

@@ -136,7 +136,7 @@ class HelloTest {
     void refusalOfAnObserverBeginsWithTheFixedVoters() {
         assertThat(Hello.whyNotLinked(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000)))
                 .startsWith("fixed voters admit no observer")
-                .containsSubsequence("dynamicMembership()", "upgrade");
+                .contains("dynamicMembership()");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The payload of a no-op record. All nodes see it at the same log position, and ignore it if they cannot read it.
  *
- * <p>Except for a {@link CheckRecord}, it starts like a {@link MountVersion}, which is all that 0.2.0 reads. A request or a
+ * <p>Except for a {@link CheckRecord}, it starts like a {@link MountVersion}. A request or a
  * reply continues with:
  *
  * <pre>
@@ -111,7 +111,6 @@ public sealed interface Announcement
         }
     }
 
-    /** Nodes up to 0.3.0 read this as a mount that they do not have. */
     private static byte[] withoutMount(String text) {
         return new MountVersion(MountVersion.ACTIVATION_MOUNT, text, 1).encode();
     }

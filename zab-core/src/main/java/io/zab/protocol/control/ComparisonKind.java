@@ -7,8 +7,7 @@ package io.zab.protocol.control;
  *
  * @param hashesContents whether a state machine with its own digest also hashes its snapshot or its rows
  * @param forced whether suspended nodes have a say, because an operator has forced a repair
- * @param atStart whether only voters and starting nodes take part, and only with their own digests (rule C11). Versions up to
- *     0.5.0 take part with all digests
+ * @param atStart whether only voters and starting nodes take part, and only with their own digests (rule C11)
  * @param isScan whether it runs in the background, so that a node gives it up for other work
  */
 public record ComparisonKind(boolean hashesContents, boolean forced, boolean atStart, boolean isScan) {

@@ -37,7 +37,6 @@ public final class Control {
     private volatile Standing standing = Standing.UNCHECKED;
     private long now;
     private long payloadRequestedAt;
-    private int clusterPayloadBytes;
 
     /** The status under which writes for mount 0 were last allowed. It spares each write the check. */
     private @Nullable PeerStatus writableAt;
@@ -68,11 +67,7 @@ public final class Control {
                 machine);
         settings.mounts().forEach(mount -> candidates.require(mount.automatic()));
         this.writes = new UnnamedWrites(
-                settings.self(),
-                machine,
-                settings.listens(),
-                !settings.mounts().isEmpty(),
-                settings.requestedPayloadBytes());
+                settings.self(), machine, settings.listens(), !settings.mounts().isEmpty());
     }
 
     // ---- Rounds
@@ -95,7 +90,6 @@ public final class Control {
 
     /** Proposes the records that are due. The argument is the cluster's payload limit. */
     public void endOfInput(int payloadBytesMax) {
-        clusterPayloadBytes = payloadBytesMax;
         if (machine.isIncomplete() && !maySkip(settings.self(), status)) {
             effects.stopIncomplete();
         }
@@ -292,7 +286,7 @@ public final class Control {
     public boolean offerWrite() {
         if (status != writableAt) {
             writes.onWrite(status);
-            if (!writes.mustWait(status, now) && writes.refusal(status, clusterPayloadBytes) == null) {
+            if (!writes.mustWait(status, now) && writes.refusal(status) == null) {
                 writableAt = status;
             }
         }
@@ -301,7 +295,7 @@ public final class Control {
 
     /** Returns why waiting writes must fail, or null. A node that is not ready may know only what the voters ran earlier. */
     public @Nullable String writeRefusal() {
-        return !status.ready() || writes.mustWait(status, now) ? null : writes.refusal(status, clusterPayloadBytes);
+        return !status.ready() || writes.mustWait(status, now) ? null : writes.refusal(status);
     }
 
     // ---- Voters

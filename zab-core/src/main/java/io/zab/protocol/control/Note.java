@@ -47,7 +47,7 @@ public sealed interface Note {
     /** Replies to a {@link LeaderLags} that the sender keeps up, but has handed over too recently to lead. The driver handles it. */
     record KeepsUp() implements Note {}
 
-    /** States which later additions the sender understands, before its standing on each new link. Versions up to 0.9.0 send none. */
+    /** States which later additions the sender understands, before its standing on each new link. */
     record Abilities(int bits) implements Note {
         /** The sender answers a {@link FailureQuestion}. */
         public static final int FAILURES = 1;

@@ -150,9 +150,7 @@ final class NoteCodec {
             writeHead(out, NOT_APPLIED, reply.id());
             writeReason(out, refused.reason());
             out.writeByte(REDIRECTS.indexOf(refused.redirect()));
-            if (refused.cause() != Cause.UNSTATED) {
-                out.writeByte(CAUSES.indexOf(refused.cause()));
-            }
+            out.writeByte(CAUSES.indexOf(refused.cause()));
         } else {
             writeHead(out, UNKNOWN, reply.id());
             writeReason(out, ((ChangeOutcome.Unknown) reply.outcome()).reason());
@@ -252,20 +250,13 @@ final class NoteCodec {
 
     private static ChangeOutcome readRefusal(DataInputStream in) throws IOException {
         String reason = in.readUTF();
-        int code = in.read();
-        Redirect redirect =
-                code < 0 ? redirectWithoutCode(reason) : code < REDIRECTS.size() ? REDIRECTS.get(code) : Redirect.NONE;
-        int cause = in.read();
+        int redirect = in.readUnsignedByte();
+        int cause = in.readUnsignedByte();
+        // A later release may add codes.
         return new ChangeOutcome.NotApplied(
-                reason, redirect, cause >= 0 && cause < CAUSES.size() ? CAUSES.get(cause) : Cause.UNSTATED);
-    }
-
-    /** Version 0.3.0 sends no code. It also looks for these words in the replies of later versions. */
-    private static Redirect redirectWithoutCode(String reason) {
-        if (reason.contains("send the request to peer ")) {
-            return Redirect.LEADER;
-        }
-        return reason.contains("at the next leader") ? Redirect.NEXT_LEADER : Redirect.NONE;
+                reason,
+                redirect < REDIRECTS.size() ? REDIRECTS.get(redirect) : Redirect.NONE,
+                cause < CAUSES.size() ? CAUSES.get(cause) : Cause.REFUSED);
     }
 
     private static void writeHead(DataOutputStream out, int kind, long id) throws IOException {

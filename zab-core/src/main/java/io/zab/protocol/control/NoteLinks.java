@@ -17,7 +17,7 @@ final class NoteLinks {
         /** The peer list of the process at the other end. */
         final Set<PeerId> listed;
 
-        /** Null until the peer has stated it. Versions up to 0.4.0 never do. */
+        /** Null until the peer has stated it. It stays null if the transport carries no notes. */
         volatile @Nullable Standing standing;
 
         /** See {@link Note.Abilities}. They are final once {@link #standing} is known. */

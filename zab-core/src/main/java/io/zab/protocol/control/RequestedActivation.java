@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The requesting node announces a request once a second. Each node that applies it replies with its own version and
  * its connected observers. Once all voters, and all observers that they name, have replied, the requesting node
- * proposes the lowest of their versions. Nodes of 0.2.0 never reply. Without a request, nothing is written.
+ * proposes the lowest of their versions. Without a request, nothing is written.
  */
 final class RequestedActivation {
     /** A request lapses unless it is repeated within this time. */

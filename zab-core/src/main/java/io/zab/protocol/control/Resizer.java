@@ -180,16 +180,13 @@ final class Resizer {
         VoterChange change = VoterChange.create().add(ids(listed, voters)).remove(ids(voters, listed));
         effects.info("peers(...) was edited, so this node requests " + change);
         requestInFlight = true;
-        long start = nowNanos;
-        effects.requestChange(change, start + REQUEST_NANOS, outcome -> onOutcome(outcome, nowNanos - start));
+        effects.requestChange(change, nowNanos + REQUEST_NANOS, this::onOutcome);
     }
 
-    private void onOutcome(ChangeOutcome outcome, long elapsedNanos) {
+    private void onOutcome(ChangeOutcome outcome) {
         requestInFlight = false;
         if (outcome instanceof ChangeOutcome.NotApplied refused) {
-            // A leader that states no cause refuses an unsafe change at once, and holds one that has to wait.
-            if (refused.cause() == Cause.REFUSED
-                    || (refused.cause() == Cause.UNSTATED && elapsedNanos < REQUEST_NANOS / 2)) {
+            if (refused.cause() == Cause.REFUSED) {
                 onRefusal(refused.reason());
                 return;
             }

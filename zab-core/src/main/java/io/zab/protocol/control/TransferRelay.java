@@ -112,8 +112,8 @@ final class TransferRelay {
             return true;
         }
         if (expired) {
-            request.answer.accept("the leader, peer " + request.leader + ", did not reply in time. If it runs zab 0.8.0"
-                    + " or earlier, call transferLeadership there. Otherwise the transfer may still happen");
+            request.answer.accept(
+                    "the leader, peer " + request.leader + ", did not reply in time. The transfer may still happen");
         }
         return expired;
     }

@@ -10,13 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a write for mount id 0 out of the log if a voter has announced another {@link MachineKind}.
  *
- * <p>Before the cluster's first such write, a node asks the connected voters that have announced nothing. Voters up to
- * 0.3.0 never answer, so the wait is short.
+ * <p>Before the cluster's first such write, a node asks the connected voters that have announced nothing. A voter that is
+ * not ready does not answer, so the wait is short.
  */
 final class UnnamedWrites {
-    /** The only payload limit with which a server up to 0.3.0 runs. */
-    private static final int OLD_SERVER_PAYLOAD_BYTES = 1_049_152;
-
     /** How far this node's question to the silent voters has come. */
     private enum Question {
         UNASKED,
@@ -28,7 +25,6 @@ final class UnnamedWrites {
     private final MachineView machine;
     private final boolean listens;
     private final boolean hasMounts;
-    private final int requestedPayloadBytes;
 
     private Question question = Question.UNASKED;
     private long questionAppliedAt;
@@ -40,8 +36,7 @@ final class UnnamedWrites {
     /** When this node proposed the announcement that it has not applied yet, or null. */
     private @Nullable Long inFlightSince;
 
-    UnnamedWrites(PeerId self, MachineView machine, boolean listens, boolean hasMounts, int requestedPayloadBytes) {
-        this.requestedPayloadBytes = requestedPayloadBytes;
+    UnnamedWrites(PeerId self, MachineView machine, boolean listens, boolean hasMounts) {
         this.self = self;
         this.machine = machine;
         this.listens = listens;
@@ -120,14 +115,12 @@ final class UnnamedWrites {
 
     /** Returns why a write that need not wait is refused, or null if it may enter the log. */
     @Nullable
-    String refusal(PeerStatus status, int payloadBytesMax) {
+    String refusal(PeerStatus status) {
         Set<PeerId> voters = new TreeSet<>(status.members().voters());
         voters.addAll(status.members().pendingVoters());
         voters.remove(self);
-        List<PeerId> suspects =
-                needsConfirmation(status) && oldVotersDiffer(payloadBytesMax) ? silentVoters(status) : List.of();
         if (!machine.isSkipped()) {
-            voters.removeIf(voter -> !lacksMachine(voter) && !suspects.contains(voter));
+            voters.removeIf(voter -> !lacksMachine(voter));
         }
         if (voters.isEmpty()) {
             return null;
@@ -137,12 +130,6 @@ final class UnnamedWrites {
                         + " run without the server's key-value store. To store a setting, use \"config put\""
                 : "voters " + voters
                         + " run without this node's stateMachine(...). Start every voter with it, or use a mount";
-    }
-
-    /** Only the payload limit shows whether voters up to 0.3.0 are servers, unless the application sets the same one. */
-    private boolean oldVotersDiffer(int payloadBytesMax) {
-        boolean servers = payloadBytesMax == OLD_SERVER_PAYLOAD_BYTES;
-        return machine.kind() == MachineKind.KV ? !servers : servers && requestedPayloadBytes != payloadBytesMax;
     }
 
     /** A voter of another kind that has applied the same data wraps the store. */

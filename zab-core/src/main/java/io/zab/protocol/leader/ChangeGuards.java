@@ -41,7 +41,7 @@ final class ChangeGuards {
     static String upgradeAdvice(Collection<PeerId> peers) {
         return "fixed voters allow no observers or voter changes, which need feature level 2 on every connected voter: peers "
                 + peers
-                + " run at level 1. Restart them with dynamicMembership(), and upgrade any that is too old for it";
+                + " run at level 1. Restart them with dynamicMembership()";
     }
 
     /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */

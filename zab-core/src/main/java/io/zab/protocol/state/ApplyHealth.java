@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether the application's state machine is stalled, as reported by the driver. Peers announce this through
- * their election priority, which needs no new message and which older versions understand. It affects only liveness.
+ * their election priority, which needs no new message. It affects only liveness.
  *
  * <p>A peer keeps a low priority for a while after a stall. If one transaction is slow on every node, all nodes have a
  * low priority by the time the leader looks for a successor, so the leadership stays where it is.

@@ -39,8 +39,6 @@ public final class Links {
         /** The payload limit that the other side requests. */
         int payloadRequest = PayloadAgreement.UNKNOWN;
 
-        /** The only payload limit that the other side runs with, or 0. */
-        int payloadFixed;
         /**
          * The peers that the other side hears. Null until it reports them; the handshake has shown that both ways work.
          */

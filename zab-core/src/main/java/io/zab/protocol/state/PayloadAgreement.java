@@ -53,22 +53,11 @@ public final class PayloadAgreement implements PayloadLimit {
         }
     }
 
-    @Override
-    public void onFixed(PeerId from, int bytes) {
-        Links.Link link = context.links.to(from);
-        if (link != null) {
-            link.payloadFixed = bytes;
-        }
-    }
-
-    /** The limit of a founder that can take no other, or else the highest request, or else the default. */
+    /** The founders' highest request, or else the default. */
     public int forBootstrap() {
         int highest = ownRequest;
         for (Links.Link link : context.links.listening()) {
             if (context.membership().hasVoterId(link.peer)) {
-                if (link.payloadFixed > 0) {
-                    return link.payloadFixed;
-                }
                 highest = Math.max(highest, link.payloadRequest);
             }
         }
@@ -112,7 +101,7 @@ public final class PayloadAgreement implements PayloadLimit {
     public @Nullable String obstacle() {
         for (Links.Link link : context.links.all()) {
             if (link.payloadRequest == UNKNOWN) {
-                return "peer " + link.peer + " runs 0.3.0 or earlier, or its transport carries no notes";
+                return "peer " + link.peer + " has not stated its limit. Its transport may carry no notes";
             }
         }
         for (PeerId voter : context.membership().ids()) {

@@ -78,7 +78,7 @@ public final class LayoutGuard {
         });
     }
 
-    /** Receives notes of every kind, since a peer that has returned with an older zab sends no layouts. */
+    /** Receives notes of every kind, since a peer that has returned with another codec may send no layouts. */
     public void onNote(PeerId from, long link, Note note) {
         if (note instanceof Note.Layout layout) {
             learn(from, link, layout);

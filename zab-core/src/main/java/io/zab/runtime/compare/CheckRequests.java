@@ -245,8 +245,7 @@ public final class CheckRequests {
             Map<PeerId, Boolean> busy = new TreeMap<>(checks.repliesTo(prepare));
             for (PeerId node : required) {
                 if (!busy.containsKey(node)) {
-                    throw new IOException("node " + node
-                            + " does not reply. It must be running and up to date, with a zab version after 0.3.0");
+                    throw new IOException("node " + node + " does not reply. It must be running and up to date");
                 }
             }
             if (System.nanoTime() - halfTime >= 0) {

@@ -154,7 +154,7 @@ public final class StateTransfer {
             index++;
         }
 
-        /** A request confirms the chunk before it. Versions up to 0.9.0 state no window, and take one chunk at a time. */
+        /** A request confirms the chunk before it. Its byte is the receiver's window. */
         private void onPull(Note.Transfer pull) {
             requested = pull.index();
             if (requested > 0 && pull.bytes().hasRemaining()) {

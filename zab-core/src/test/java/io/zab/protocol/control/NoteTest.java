@@ -11,7 +11,6 @@ import io.zab.protocol.ChangeOutcome.Cause;
 import io.zab.protocol.ChangeOutcome.Redirect;
 import io.zab.protocol.PeerMembers;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedSet;
@@ -22,10 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NoteTest {
-    private static Note.Changed refusal(String reason, Redirect redirect) {
-        return new Note.Changed(7, new ChangeOutcome.NotApplied(reason, redirect, Cause.UNSTATED));
-    }
-
     private static SortedSet<PeerId> ids(int... ids) {
         return new TreeSet<>(IntStream.of(ids).mapToObj(PeerId::of).toList());
     }
@@ -90,25 +85,15 @@ class NoteTest {
 
     @ParameterizedTest
     @CsvSource({"NONE, 00", "LEADER, 01", "NEXT_LEADER, 02"})
-    void codeOfRefusalFollowsTheFieldsThatOlderPeersRead(Redirect redirect, String code) throws IOException {
-        byte[] bytes = HexFormat.of().parseHex("03000000000000000700026e6f" + code);
-
-        assertThat(NoteCodec.encode(refusal("no", redirect))).isEqualTo(bytes);
-        assertThat(NoteCodec.decode(bytes)).isEqualTo(refusal("no", redirect));
+    void redirectOfRefusalKeepsItsCode(Redirect redirect, String code) throws IOException {
+        assertBytes(
+                new Note.Changed(7, new ChangeOutcome.NotApplied("no", redirect)),
+                "03 0000000000000007 00026e6f" + code + "00");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "peer 1 is not connected, NONE",
-        "peer 1 is not the leader; send the request to peer 3, LEADER",
-        "peer 3 stopped leading; repeat the request at the next leader, NEXT_LEADER"
-    })
-    void textOfRefusalDecidesOnlyIfItHasNoCode(String reason, Redirect redirect) throws IOException {
-        byte[] bytes = NoteCodec.encode(refusal(reason, Redirect.NONE));
-
-        assertThat(NoteCodec.decode(Arrays.copyOf(bytes, bytes.length - 1))).isEqualTo(refusal(reason, redirect));
-        assertThat(NoteCodec.decode(bytes)).isEqualTo(refusal(reason, Redirect.NONE));
-        bytes[bytes.length - 1] = 99;
-        assertThat(NoteCodec.decode(bytes)).as("unknown code").isEqualTo(refusal(reason, Redirect.NONE));
+    @Test
+    void unknownCodesOfRefusalReadAsAPlainRefusal() throws IOException {
+        assertThat(NoteCodec.decode(HexFormat.of().parseHex("03000000000000000700026e6f6363")))
+                .isEqualTo(new Note.Changed(7, new ChangeOutcome.NotApplied("no", Redirect.NONE, Cause.REFUSED)));
     }
 }

@@ -22,8 +22,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drives node 1 of a cluster through restarts. */
 class ResizerTest extends IgnoredEffects {
@@ -177,14 +175,12 @@ class ResizerTest extends IgnoredEffects {
         assertThat(notes).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"EXPIRED, 1, REFUSED, 6", "UNSTATED, 6, UNSTATED, 1"})
-    void refusedChangeFailsReadinessButAWaitingOneDoesNot(
-            Cause waiting, int waitingSeconds, Cause refused, int refusedSeconds) {
+    @Test
+    void refusedChangeFailsReadinessButAWaitingOneDoesNot() {
         editFiveToThree();
-        refuseRepeatedlyAfter(waitingSeconds, waiting);
+        refuseRepeatedlyAfter(1, Cause.EXPIRED);
         assertThat(resizer.problem()).isNull();
-        refuseRepeatedlyAfter(refusedSeconds, refused);
+        refuseRepeatedlyAfter(6, Cause.REFUSED);
         assertThat(resizer.problem()).contains("the remedy");
     }
 

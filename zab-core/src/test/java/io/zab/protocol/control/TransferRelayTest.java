@@ -80,7 +80,7 @@ class TransferRelayTest {
         assertThat(relay.isIdle()).isFalse();
         relay.advance(following(LEADER), LATE);
         relay.onReply(LEADER, new Note.Moved(1, "late"));
-        assertThat(answers).singleElement().asString().contains("did not reply in time", "0.8.0");
+        assertThat(answers).singleElement().asString().contains("did not reply in time", "may still happen");
     }
 
     @Test

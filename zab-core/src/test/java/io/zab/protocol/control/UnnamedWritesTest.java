@@ -18,10 +18,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** An observer's first write to two connected voters. A voter of 0.3.0 announces nothing. */
+/** An observer's first write to two connected voters. */
 class UnnamedWritesTest {
-    private static final int DEFAULT_LIMIT = 1 << 20;
-    private static final int SERVER_LIMIT = 1_049_152;
     private static final PeerId SELF = PeerId.of(9);
     private static final List<PeerId> VOTERS = List.of(PeerId.of(1), PeerId.of(2));
     private static final Zxid ZXID = Zxid.of(1, 1);
@@ -66,9 +64,9 @@ class UnnamedWritesTest {
 
     private UnnamedMachine machine;
 
-    private UnnamedWrites observer(StateMachine own, int requestedLimit) {
+    private UnnamedWrites observer(StateMachine own) {
         machine = new UnnamedMachine(own, false, new SkippedState(() -> true, reason -> {}));
-        return new UnnamedWrites(SELF, machine, false, true, requestedLimit);
+        return new UnnamedWrites(SELF, machine, false, true);
     }
 
     private void announce(int voter, MachineKind kind) {
@@ -76,31 +74,19 @@ class UnnamedWritesTest {
     }
 
     @Test
-    void applicationDoesNotWriteToOldServers() {
-        UnnamedWrites writes = observer(new Application(), 0);
+    void writeIsRefusedOnlyForVotersThatAnnouncedAnotherKind() {
+        UnnamedWrites writes = observer(new Store());
+        assertThat(writes.refusal(READY)).isNull();
 
-        assertThat(writes.refusal(READY, SERVER_LIMIT)).contains("voters [1, 2]");
-    }
-
-    @Test
-    void applicationWritesToOldVotersThatHaveItsOwnLimit() {
-        assertThat(observer(new Application(), 0).refusal(READY, DEFAULT_LIMIT)).isNull();
-        assertThat(observer(new Application(), SERVER_LIMIT).refusal(READY, SERVER_LIMIT))
-                .isNull();
-    }
-
-    @Test
-    void serverDoesNotWriteToAnOldApplicationBesideANewServer() {
-        UnnamedWrites writes = observer(new Store(), SERVER_LIMIT);
         announce(1, MachineKind.KV);
+        announce(2, MachineKind.APP);
 
-        assertThat(writes.refusal(READY, DEFAULT_LIMIT)).contains("voters [2]");
-        assertThat(writes.refusal(READY, SERVER_LIMIT)).isNull();
+        assertThat(writes.refusal(READY)).contains("voters [2]");
     }
 
     @Test
     void writeWaitsAgainForAVoterThatHasRestarted() {
-        UnnamedWrites writes = observer(new Application(), 0);
+        UnnamedWrites writes = observer(new Application());
         announce(1, MachineKind.APP);
         writes.onWrite(READY);
         assertThat(writes.mustWait(READY, 0)).isTrue();

@@ -144,7 +144,6 @@ class ChangeGuardsTest {
         leader.peer.transfer(() -> PeerId.of(1));
         TestChange change = leader.change(ids(), ids(2), false);
         cluster.runUntil(change::isDone);
-        // A follower of 0.3.0 looks for "at the next leader".
         assertThat(change.outcome())
                 .isEqualTo(new ChangeOutcome.NotApplied(
                         "peer 3 stopped leading; repeat the request at the next leader",

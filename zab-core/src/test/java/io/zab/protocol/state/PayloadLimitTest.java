@@ -2,7 +2,6 @@ package io.zab.protocol.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.protocol.OnePeer;
 import io.zab.protocol.PeerSettings;
@@ -76,13 +75,9 @@ class PayloadLimitTest {
     }
 
     @Test
-    void bootstrapPrefersAFixedLimitToTheHighestRequest() {
+    void bootstrapTakesTheHighestRequest() {
         leader.requestsPayloadLimit(3, 5 * MIB);
         assertThat(((PayloadAgreement) leader.peer.payloadLimit()).forBootstrap())
                 .isEqualTo(5 * MIB);
-
-        leader.peer.payloadLimit().onFixed(PeerId.of(2), 1000);
-        assertThat(((PayloadAgreement) leader.peer.payloadLimit()).forBootstrap())
-                .isEqualTo(1000);
     }
 }

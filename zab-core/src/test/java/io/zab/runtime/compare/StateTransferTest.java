@@ -55,7 +55,7 @@ class StateTransferTest {
         assertThat(receiver.next()).containsExactly(7);
         assertThat(receiver.next()).isNull();
         assertThat(sent)
-                .as("with a window, which 0.9.0 ignores")
+                .as("with a window")
                 .isEqualTo(pulls.stream().map(pull -> pull + "38").toList());
         assertThatThrownBy(receiver::next).hasMessageEndingWith("sent no state: no");
     }

@@ -8,6 +8,7 @@ import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -250,9 +251,7 @@ final class ConfigCommand extends CommandGroup {
                     .findFirst()
                     .orElseThrow(
                             () -> new CommandFailed(ExitStatus.FAILED, "There is no key " + Terminal.escape(name)));
-            if (!(newest.get("rejections") instanceof List<?> rejections)) {
-                throw new CommandFailed(ExitStatus.FAILED, "This node runs an older version. Ask an upgraded one");
-            }
+            List<?> rejections = (List<?>) Objects.requireNonNull(newest.get("rejections"));
             return printAll(
                     rejections.stream().<Map<?, ?>>map(each -> (Map<?, ?>) each).toList(),
                     "rejections",

@@ -14,7 +14,7 @@ final class Confirmation {
             description = "Do not ask for confirmation.")
     private boolean yes;
 
-    /** Asks if {@code bin/zab} runs on a terminal. Scripts for earlier releases use {@code java -jar}, and expect no question. */
+    /** Asks if {@code bin/zab} runs on a terminal. Scripts that use {@code java -jar} expect no question. */
     void ask(String question) {
         if (Boolean.getBoolean("io.zab.launcher")) {
             prompt(question);

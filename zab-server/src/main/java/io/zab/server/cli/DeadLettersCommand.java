@@ -1,12 +1,12 @@
 package io.zab.server.cli;
 
 import io.zab.server.json.Json;
-import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
@@ -25,11 +25,7 @@ abstract class DeadLettersCommand extends QueueCommand.OnQueue {
     final int clear(String verb, String action) throws InterruptedException {
         String list = console("dead", filter) + "max=1";
         Map<String, ?> found = get(list).json();
-        if (!(found.get("total") instanceof Number total) || found.get("seen") == null) {
-            throw new CommandFailed(
-                    ExitStatus.FAILED,
-                    lastServer() + " runs an older release. Use an upgraded server, or the command of that release");
-        }
+        Number total = (Number) Objects.requireNonNull(found.get("total"));
         confirmation.require(this, verb + " " + total + " dead letters of queue " + name + "?");
         String seen = "seen=" + found.get("seen");
         URI server = lastServer();

@@ -41,7 +41,7 @@ abstract class RecipeCommand extends ClientCommand {
         return successful(understood(write(attempt(method, path, body, Duration.ZERO))));
     }
 
-    /** Fails the command if the server lacks its route. An older console takes a new action's path for that of a list. */
+    /** Fails the command if the server lacks its route, as the previous release may. The console takes an unknown action for a list. */
     private Answer understood(Answer answer) {
         if (answer.status() == 405
                 || (answer.status() == 404 && answer.error().matches("(?s)(Unknown path|There is no list) .*"))) {
@@ -160,9 +160,6 @@ abstract class RecipeCommand extends ClientCommand {
                             : path + "max=" + Listings.PAGE_MAX + "&after=" + Keys.encode(cursor.toString()));
             all.addAll(answer.objects(array));
             cursor = answer.json().get("cursor");
-            if (cursor == null && Boolean.TRUE.equals(answer.json().get("truncated"))) {
-                terminal.err().println("This node runs an older version, which lists only the first entries");
-            }
         } while (cursor != null);
         return all;
     }
@@ -187,7 +184,7 @@ abstract class RecipeCommand extends ClientCommand {
                         .println(Terminal.escape("Hint: " + name + " has no namespace. Did you mean " + names + "?"));
             }
         } catch (CommandFailed unavailable) {
-            // An older node or a token without the right to list must not fail the command.
+            // A token without the right to list must not fail the command.
         }
     }
 

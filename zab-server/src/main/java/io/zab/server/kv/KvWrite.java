@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes one {@code PUT} or {@code DELETE}.
  *
- * <p>A logged command can require only one version of a key, and older nodes must be able to apply it. So for
+ * <p>A logged command can require only one version of a key. So for
  * {@code If-Match} with {@code *} or a list, the node reads the key's version and proposes a compare-and-set for it. If
  * another write came first, the result names the new version, and the node tries again if the header accepts that one.
  * A failed attempt changes nothing, so the request takes effect at most once, and only on an accepted version.

@@ -149,7 +149,7 @@ public final class ZookeeperNode implements AutoCloseable {
         builder.id(ensemble.nodeId())
                 .peers(ensemble.voters())
                 .dataDir(config.nodeDir())
-                // It stays empty, but a leader of 0.3.0 adds no voter without it.
+                // It stays empty, but existing snapshots have its section.
                 .stateMachine(new KvStore())
                 .mount(server.mount());
         ZabNode node = startNode(config, builder, runtime);

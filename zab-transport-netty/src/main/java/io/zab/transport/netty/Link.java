@@ -64,9 +64,6 @@ final class Link implements Phase {
     /** The number of the hello that created this link. A lower number from the same process marks a stale hello. */
     final long helloNumber;
 
-    /** Whether the other side reads notes. Set before the link is published. */
-    boolean takesNotes;
-
     /** The other side's rank at its last pong. Confined to the event loop. */
     ProcessRank rank = ProcessRank.EMPTY;
 
@@ -325,7 +322,7 @@ final class Link implements Phase {
                 } else if (frame.getPong().hasNote()) {
                     connector.note(this, frame.getPong().getNote().toByteArray());
                 } else {
-                    rank = rank.after(frame.getPong());
+                    rank = ProcessRank.of(frame.getPong().getClaim());
                     completePings(true);
                 }
             }

@@ -15,9 +15,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +29,6 @@ final class OutboundHandshake implements Phase {
 
     /** The time to connect while another address waits for its turn. A stale address often answers nothing at all. */
     private static final long HURRIED_MILLIS = 500;
-
-    private static final Pattern FIXED_LIMIT =
-            Pattern.compile("peer \\d+ has a payload limit of \\d+ bytes, but peer \\d+ has (\\d{1,8})\\.");
 
     private final NettyEndpoint endpoint;
     private final PeerConnector connector;
@@ -183,19 +177,7 @@ final class OutboundHandshake implements Phase {
         mine = hello;
         Wire.Hello.Builder encoded =
                 endpoint.encode(hello).getHello().toBuilder().setDialled(connector.peer.value());
-        if (endpoint.connectors().all().stream().anyMatch(this::isLinkedAtThisAddress)) {
-            // A node of 0.3.0 ignores the dialled id. It keeps its link to this peer only if the hello looks stale.
-            encoded.setNumber(0);
-        }
         connected.send(Wire.Frame.newBuilder().setHello(encoded).build());
-    }
-
-    private boolean isLinkedAtThisAddress(PeerConnector other) {
-        Link link = other.link();
-        return link != null
-                && Stream.of(other.addresses.newest(), endpoint.addressHints().observed(link))
-                        .anyMatch(known ->
-                                known != null && wentTo(new PeerAddress(connector.peer, known.host(), known.port())));
     }
 
     /**
@@ -224,7 +206,6 @@ final class OutboundHandshake implements Phase {
             if (frame.getRefusal().hasHello()) {
                 inspect(open, own, frame.getRefusal());
             }
-            readFixedLimit(frame.getRefusal());
             refused(frame.getRefusal());
             return;
         }
@@ -245,7 +226,6 @@ final class OutboundHandshake implements Phase {
             refuse(Wire.Refusal.Kind.MISMATCH, why);
             return;
         }
-        endpoint.reportIfLimitIsFixed(theirs, frame.getHello(), open.level());
         endpoint.callers().onFound(own, theirs);
         open.send(Wire.Frame.newBuilder()
                 .setReady(Wire.Ready.getDefaultInstance())
@@ -255,14 +235,6 @@ final class OutboundHandshake implements Phase {
         }
         end();
         endpoint.linkUp(connector, own, theirs, frame.getHello(), open);
-    }
-
-    /** A node of 0.3.0 shows no hello to a pinned caller, and 0.2.0 to none, so only their text has their payload limit. */
-    private void readFixedLimit(Wire.Refusal refusal) {
-        Matcher text = FIXED_LIMIT.matcher(refusal.getWhy());
-        if (text.lookingAt()) {
-            endpoint.listener().fixedPayloadLimit(connector.peer, null, Integer.parseInt(text.group(1)));
-        }
     }
 
     /** Learns from a refusal which process listens at the address. */
@@ -311,27 +283,11 @@ final class OutboundHandshake implements Phase {
                     refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED
                             ? LinkErrorReporter.Kind.UNREACHABLE
                             : LinkErrorReporter.Kind.REFUSED_THERE,
-                    name() + " refused this peer: " + explain(refusal));
+                    name() + " refused this peer: " + ValueCodec.text(refusal.getWhy()));
         }
         if (refusal.getKind() == Wire.Refusal.Kind.SECOND_PROCESS && mine != null && !mine.listens() && !toHint) {
             endpoint.idInUse();
         }
-    }
-
-    /** Version 0.1.0 knows no levels, so its reason for refusing an observer or another list is misleading alone. */
-    private String explain(Wire.Refusal refusal) {
-        String why = ValueCodec.text(refusal.getWhy());
-        boolean lowerLevel = connection != null && connection.level() < endpoint.level();
-        if (!lowerLevel || refusal.getKind() != Wire.Refusal.Kind.MISMATCH || why.contains("dynamicMembership()")) {
-            return why;
-        }
-        String advice = "Peer " + connector.peer + " runs at feature level 1, so it accepts no observer and no other"
-                + " list of peers. To use them, restart every voter with dynamicMembership(), and upgrade any that is"
-                + " too old for it";
-        boolean observer = mine != null && !mine.listens();
-        return observer
-                ? "fixed voters admit no observer. " + advice + ". That peer's own reason: " + why
-                : why + ". " + advice;
     }
 
     @Override

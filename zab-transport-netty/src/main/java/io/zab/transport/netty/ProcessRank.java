@@ -19,12 +19,4 @@ enum ProcessRank {
         }
         return claim.getEpoch() == 0 ? EMPTY : JOINED;
     }
-
-    /** A node of 0.3.0 reports its claim only in the hello, and may have joined since. */
-    ProcessRank after(Wire.Pong pong) {
-        if (pong.hasClaim()) {
-            return of(pong.getClaim());
-        }
-        return this == EMPTY ? JOINED : this;
-    }
 }

@@ -18,8 +18,6 @@ import io.zab.transport.LinkLoss;
 import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -103,28 +101,6 @@ class DialOnlyTest {
 
         TlsPeers.exchange(observer, one);
         assertThat(peers.logged("listening on")).hasSize(1);
-    }
-
-    @Test
-    void explainsTheRefusalOfAVersionThatKnowsNoLevels() throws IOException {
-        try (ServerSocket server = new ServerSocket(address.port(), 8, InetAddress.getByName(address.host()))) {
-            server.setSoTimeout(20_000);
-            TestPeer observer = peers.openDynamic(OBSERVER, plaintext(), address);
-            try (RawPeer old = new RawPeer(server.accept())) {
-                old.readPreface();
-                old.read();
-                old.preface(1, 1).send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, "it is not among the peers"));
-
-                assertThat(TlsPeers.reported(observer, 1, "refused this peer"))
-                        .containsSubsequence(
-                                "fixed voters admit no observer",
-                                "Peer 1 runs at feature level 1",
-                                "dynamicMembership()",
-                                "upgrade",
-                                "not among the peers");
-            }
-            assertThat(observer.idInUseCalls()).isZero();
-        }
     }
 
     @Test

@@ -216,14 +216,11 @@ class SecondProcessTest {
         }
     }
 
-    /** A rank that is left out stands for a node of 0.3.0, whose pong has no claim. */
     @ParameterizedTest
     @CsvSource({
         "EMPTY, SERVING, true",
         "EMPTY, JOINED, true",
         "JOINED, SERVING, true",
-        ", SERVING, true",
-        ", JOINED, false",
         "EMPTY, EMPTY, false",
         "JOINED, JOINED, false",
         "SERVING, JOINED, false",
@@ -239,7 +236,7 @@ class SecondProcessTest {
 
             next.preface(1, 2).send(HelloCodec.encode(hello(1), 1, "", claim(caller)));
             assertThat(old.read().hasPing()).isTrue();
-            old.send(HelloCodec.pong(linked == null ? null : claim(linked)));
+            old.send(HelloCodec.pong(claim(linked)));
             next.readPreface();
 
             assertThat(next.read().hasHello()).isEqualTo(replaces);
