@@ -34,6 +34,14 @@ public interface MetricsListener {
     default void onProposalDelayed() {}
 
     /**
+     * Called repeatedly while this node, as the leader, holds proposals back for
+     * {@linkplain ZabNodeBuilder#waitForSlowNodes slow nodes}.
+     *
+     * @param nanos how long it has waited since the previous call
+     */
+    default void onSlowNodeWait(long nanos) {}
+
+    /**
      * Called when this node starts looking for a leader.
      *
      * @param reason why it left its previous role

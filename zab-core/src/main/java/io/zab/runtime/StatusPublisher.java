@@ -140,6 +140,8 @@ final class StatusPublisher {
         scope.board().publishPoorLinks(peer.poorLinks());
         poorLinkLog.update(peer.poorLinks(), now);
         slowNodeLog.update(peer.paceSetter(), now);
+        slowNodeLog.update(peer.leftBehind());
+        scope.log().metrics().checkSlowNodeWait(peer.slowNodeWaitNanos());
         withoutStanding = status;
         publishAndNotify(withStanding(status), now);
         progressLog.update(scope.board().peer().ready(), unreadyNanos, now);

@@ -59,13 +59,33 @@ public final class LocalCluster {
     /** The bytes of records per second that a node receives from each other one, or 0 for no limit. It needs {@link #delayMillis}. */
     public IntUnaryOperator bytesPerSecond = to -> 0;
 
+    /** The bytes of records and requests per second that a node sends to all others, or 0 for no limit. It needs {@link #delayMillis}. */
+    public IntUnaryOperator uplinkBytesPerSecond = from -> 0;
+
+    /** The weight of a node's connection on another's full uplink. TCP does not share a link evenly. */
+    public IntUnaryOperator uplinkShare = to -> 1;
+
     /** The directions whose delayed messages wait. */
     public LinkLab.Links stalled = (from, to) -> false;
 
     /** Whether a node's transport carries timed pings. */
     private final IntPredicate timesPings;
 
-    private record Delayed(long due, Runnable delivery) {}
+    private static final class Delayed {
+        final long due;
+        final Runnable delivery;
+
+        /** The bytes that have yet to pass the sender's uplink. */
+        double unsentBytes;
+
+        boolean urgent;
+
+        Delayed(long due, Runnable delivery, int unsentBytes) {
+            this.due = due;
+            this.delivery = delivery;
+            this.unsentBytes = unsentBytes;
+        }
+    }
 
     private final Map<List<PeerId>, ArrayDeque<Delayed>> delayed = new LinkedHashMap<>();
     private final DriverSettings driver;
@@ -197,20 +217,77 @@ public final class LocalCluster {
         for (int i = network.size(); i > 0; i--) {
             network.removeFirst().run();
         }
+        nodes.keySet().forEach(this::shareUplink);
         for (var lane : List.copyOf(delayed.entrySet())) {
             ArrayDeque<Delayed> queue = lane.getValue();
             int from = lane.getKey().get(0).value();
             int to = lane.getKey().get(1).value();
-            if (!queue.isEmpty() && bytesPerSecond.applyAsInt(to) > 0 && !paused.test(to) && !stalled.has(from, to)) {
+            if (queue.isEmpty() || !flows(lane.getKey())) {
+                continue;
+            }
+            if (bytesPerSecond.applyAsInt(to) > 0 || queue.getFirst().unsentBytes > 0) {
                 // A transport also reports the parts of a message.
                 node(to).peer.heard(PeerId.of(from), node(to).linked.getOrDefault(PeerId.of(from), 0L));
             }
-            while (!queue.isEmpty() && queue.getFirst().due() <= now && !paused.test(to) && !stalled.has(from, to)) {
-                queue.removeFirst().delivery().run();
+            while (!queue.isEmpty() && queue.getFirst().due <= now && queue.getFirst().unsentBytes <= 0) {
+                queue.removeFirst().delivery.run();
             }
         }
         running.forEach(Node::work);
         running.forEach(node -> node.peer.endOfInput());
+    }
+
+    private boolean flows(List<PeerId> lane) {
+        int to = lane.get(1).value();
+        return !paused.test(to) && !stalled.has(lane.get(0).value(), to);
+    }
+
+    /** An urgent message waits only for earlier urgent ones, and for what the socket holds: an eighth of the largest batch. */
+    private void overtake(ArrayDeque<Delayed> lane, Delayed message) {
+        message.urgent = true;
+        double socketBytes = limits.batchBytesMax() / 8.0;
+        ArrayDeque<Delayed> ahead = new ArrayDeque<>();
+        while (!lane.isEmpty()
+                && (lane.getFirst().unsentBytes <= socketBytes || lane.stream().anyMatch(other -> other.urgent))) {
+            socketBytes = Math.max(0, socketBytes - lane.getFirst().unsentBytes);
+            ahead.addFirst(lane.removeFirst());
+        }
+        if (!lane.isEmpty()) {
+            lane.getFirst().unsentBytes -= socketBytes;
+            message.unsentBytes = socketBytes;
+        }
+        lane.addFirst(message);
+        ahead.forEach(lane::addFirst);
+    }
+
+    /** Divides one round of a node's uplink among the connections that have bytes to send. */
+    private void shareUplink(PeerId from) {
+        int rate = uplinkBytesPerSecond.applyAsInt(from.value());
+        double bytes = rate == 0 ? Double.MAX_VALUE : rate * roundMillis / 1000.0;
+        while (bytes > 1e-6) {
+            Map<Delayed, Integer> shares = new LinkedHashMap<>();
+            delayed.forEach((lane, queue) -> {
+                if (lane.get(0).equals(from) && flows(lane)) {
+                    int share = uplinkShare.applyAsInt(lane.get(1).value());
+                    queue.stream()
+                            .filter(message -> message.unsentBytes > 0)
+                            .findFirst()
+                            .ifPresent(message -> shares.put(message, share));
+                }
+            });
+            if (shares.isEmpty()) {
+                return;
+            }
+            int total = shares.values().stream().mapToInt(Integer::intValue).sum();
+            double step = bytes / total;
+            for (var each : shares.entrySet()) {
+                step = Math.min(step, each.getKey().unsentBytes / each.getValue() + 1e-6);
+            }
+            for (var each : shares.entrySet()) {
+                each.getKey().unsentBytes -= step * each.getValue();
+            }
+            bytes -= step * total;
+        }
     }
 
     public @Nullable Node leader() {
@@ -257,6 +334,7 @@ public final class LocalCluster {
         final PeerSettings settings;
         public final LocalDisk disk;
         public final List<ReadRequest> reads = new ArrayList<>();
+        public final Map<ReadRequest, Zxid> readIndexes = new LinkedHashMap<>();
         public final List<String> state = new ArrayList<>();
         public final List<Reason> reasons = new ArrayList<>();
         public final List<String> transferred = new ArrayList<>();
@@ -337,13 +415,21 @@ public final class LocalCluster {
                 long due = now + Math.max(1, delayMillis.applyAsInt(id.value(), to.value())) * MS;
                 ArrayDeque<Delayed> lane = delayed.computeIfAbsent(List.of(id, to), unused -> new ArrayDeque<>());
                 int rate = bytesPerSecond.applyAsInt(to.value());
+                int bytes = message instanceof Message.Records records && records.batch() != null
+                        ? records.batch().lengthBytes()
+                        : 0;
                 if (rate > 0) {
-                    int bytes = message instanceof Message.Records records && records.batch() != null
-                            ? records.batch().lengthBytes()
-                            : 0;
-                    due = Math.max(due, lane.isEmpty() ? 0 : lane.getLast().due()) + 1000 * MS * bytes / rate;
+                    due = Math.max(due, lane.isEmpty() ? 0 : lane.getLast().due) + 1000 * MS * bytes / rate;
                 }
-                lane.addLast(new Delayed(due, delivery));
+                int sent = message instanceof Message.Forward forward
+                        ? forward.requests().lengthBytes()
+                        : bytes;
+                boolean limited = uplinkBytesPerSecond.applyAsInt(id.value()) > 0;
+                if (limited && message instanceof Message.Urgent) {
+                    overtake(lane, new Delayed(due, delivery, 0));
+                } else {
+                    lane.addLast(new Delayed(due, delivery, limited ? sent : 0));
+                }
             } else {
                 network.addLast(delivery);
             }
@@ -421,6 +507,7 @@ public final class LocalCluster {
         @Override
         public void barrierReached(ReadRequest barrier, Zxid point) {
             reads.add(barrier);
+            readIndexes.put(barrier, point);
         }
 
         @Override

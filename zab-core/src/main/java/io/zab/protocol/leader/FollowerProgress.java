@@ -90,7 +90,7 @@ final class FollowerProgress {
 
     long heartbeatAnsweredAt;
 
-    final SlowNodes.Tracking tracking = new SlowNodes.Tracking();
+    final TrackedNodes.Tracking tracking = new TrackedNodes.Tracking();
 
     /** The first heartbeat sent in this session, or 0 if none was. */
     private long heartbeatFirst;

@@ -8,6 +8,7 @@ import io.zab.message.Message;
 import io.zab.message.PeerState;
 import io.zab.message.StorageId;
 import io.zab.protocol.Dropped;
+import io.zab.protocol.LeftBehind;
 import io.zab.protocol.Mark;
 import io.zab.protocol.TransferRequest;
 import io.zab.protocol.state.Links;
@@ -94,6 +95,11 @@ public final class Leading extends PeerRole {
     /** Returns the node for which the writes have waited most of the last ten seconds, or null (rule L14). */
     public @Nullable PeerId paceSetter() {
         return broadcast == null ? null : broadcast.slowNodes().paceSetter();
+    }
+
+    /** Returns the nodes that this leader has stopped waiting for in the last minute, or null (rule L14). */
+    public @Nullable LeftBehind leftBehind() {
+        return broadcast == null ? null : broadcast.slowNodes().leftBehind();
     }
 
     /** Null until the leader is established. */

@@ -3,168 +3,143 @@ package io.zab.protocol.leader;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Batch;
+import io.zab.protocol.LeftBehind;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.state.PeerContext;
-import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a leader that waits for slow nodes may propose (rule L14). It affects only liveness.
  *
- * <p>A node is <em>slow</em> while it is a whole {@linkplain #exceedsLead lead} behind the end of the log, or has not acknowledged a
- * batch for almost a leader timeout. It is <em>tracked</em> from the moment at which it has caught up until it stops answering or its disk
- * hangs. Invariant: the leader proposes no request while a tracked node is slow, and no node stays tracked for a leader timeout
- * after it has failed.
+ * <p>{@link Lead} says how far a node may be behind, {@link TrackedNodes} which nodes count, and {@link WeakNodes} when they cost too
+ * much. {@link Arrivals} holds a new leader back, and {@link PaceSetter} names the node for a warning. Invariant: the leader proposes
+ * no request while a tracked node is a lead behind, or has been slow for a tenth of a heartbeat interval.
  */
 final class SlowNodes {
-    /** This rule's state for one session. */
-    static final class Tracking {
-        private boolean tracked;
-        private long acknowledgedAt;
+    /** The timeout with the default settings. A longer one would hold writes until their own timeouts, which do not grow with it. */
+    private static final long TIMEOUT_NANOS_MAX = 800_000_000;
 
-        /** A commit point that an untracked node must acknowledge in time to be tracked again. */
-        private Zxid target = Zxid.NONE;
-
-        private long targetExpiresAt = Long.MIN_VALUE;
-    }
-
-    private record Proposed(Zxid last, int bytes) {}
+    private static final int SCANS_PER_HEARTBEAT = 10;
 
     private final PeerContext context;
     private final Followers followers;
-    private final PaceSetter paceSetter;
+    private final long heartbeatNanos;
 
-    /** A heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
+    /** At least a heartbeat interval less than the leader timeout, which leaves time to commit the next write. */
     private final long timeoutNanos;
 
-    /** Whether the timeout leaves a node time to report a dead link or a hanging disk. With the default timeouts it does. */
-    private final boolean awaitsReports;
-
+    private final Lead lead;
+    private final WeakNodes weak;
+    private final TrackedNodes tracked;
     private final Arrivals arrivals;
+    private final PaceSetter paceSetter;
 
-    /** The newest batches, which together are less than the lead. */
-    private final ArrayDeque<Proposed> newest = new ArrayDeque<>();
+    // The result of the last scan. It spares most writes a visit to every observer (rule O7).
+    private @Nullable FollowerProgress slowest;
+    private Zxid heldByAll = Zxid.NONE;
+    private long scanDueAt = Long.MIN_VALUE;
 
-    private long newestBytes;
-
-    /** The end of the batch before them. */
-    private Zxid required = Zxid.NONE;
-
-    /** About the bytes proposed within the timeout before {@link #proposedAt}, as a decaying sum. */
-    private long recentBytes;
-
-    private long proposedAt;
+    // The result of the last check.
+    private long checkedAt;
+    private boolean waits;
+    private boolean idle;
 
     SlowNodes(PeerContext context, Followers followers) {
         this.context = context;
         this.followers = followers;
         PeerSettings.Timings timings = context.settings.timings();
-        paceSetter = new PaceSetter(timings.heartbeat().toNanos());
-        timeoutNanos = timings.leaderTimeout().minus(timings.heartbeat()).toNanos();
-        awaitsReports = timings.linkTimeout().plus(timings.heartbeat()).toNanos() <= timeoutNanos;
+        heartbeatNanos = timings.heartbeat().toNanos();
+        timeoutNanos = Math.min(timings.leaderTimeout().toNanos() - heartbeatNanos, TIMEOUT_NANOS_MAX);
+        lead = new Lead(context.settings.limits(), timeoutNanos);
+        weak = new WeakNodes(2 * timeoutNanos);
+        tracked = new TrackedNodes(context, lead, weak, timeoutNanos);
         arrivals = new Arrivals(context, followers, timeoutNanos);
+        paceSetter = new PaceSetter(heartbeatNanos);
     }
 
+    /** A leader that is new or has just waited may have a slow link. */
     void onProposed(Batch batch) {
-        int bytes = context.settings.limits().weigh(batch);
-        double decayed = Math.min(1, (double) (context.protocolNanos() - proposedAt) / timeoutNanos);
-        recentBytes += bytes - Math.round(recentBytes * decayed);
-        proposedAt = context.protocolNanos();
-        newest.addLast(new Proposed(batch.last(), bytes));
-        newestBytes += bytes;
-        while (!newest.isEmpty() && exceedsLead()) {
-            required = newest.getFirst().last;
-            newestBytes -= newest.removeFirst().bytes;
-        }
-    }
-
-    /**
-     * The lead is a little more than the largest batch. A leader that is new or has just waited may have a slow link, so it shortens
-     * the lead to what it proposes in half of the timeout. It still allows a second large batch, which keeps that link busy.
-     */
-    private boolean exceedsLead() {
-        PeerSettings.Limits limits = context.settings.limits();
-        if (newestBytes >= (long) limits.batchBytesMax() + limits.packedBytesMax()) {
-            return true;
-        }
-        return (isPacing() || arrivals.leaderAgeNanos() < timeoutNanos)
-                && newestBytes >= recentBytes / 2
-                && newestBytes - newest.getFirst().bytes >= limits.packedBytesMax() / 2;
+        lead.onProposed(batch, context.protocolNanos(), isPacing() || arrivals.leaderAgeNanos() < timeoutNanos);
     }
 
     void onAcknowledged(FollowerProgress follower) {
-        follower.tracking.acknowledgedAt = context.protocolNanos();
+        tracked.onAcknowledged(follower);
     }
 
     /** A node that holds the epoch record this early has kept up with the previous leader. */
     void onUpToDate(FollowerProgress follower) {
-        onAcknowledged(follower);
-        follower.tracking.tracked = arrivals.isInTime();
+        tracked.onUpToDate(follower, arrivals.isInTime());
+        scanDueAt = Long.MIN_VALUE;
     }
 
     /** Returns whether a waiting request must go on waiting. */
     boolean holdsBack() {
-        FollowerProgress slowest = null;
-        for (FollowerProgress follower : followers.all()) {
-            if (updateTracked(follower)
-                    && isSlow(follower)
-                    && (slowest == null || follower.match.isBefore(slowest.match))) {
-                slowest = follower;
-            }
-        }
-        paceSetter.record(slowest == null ? null : slowest.peer, context.protocolNanos());
-        return slowest != null || arrivals.holdsBack(required);
-    }
-
-    /** Returns whether the leader waits for this node whenever it is slow. */
-    private boolean updateTracked(FollowerProgress follower) {
-        Tracking tracking = follower.tracking;
-        if (!follower.upToDate || hasFailed(follower)) {
-            tracking.tracked = false;
-        } else if (!tracking.tracked) {
-            if (context.protocolNanos() >= tracking.targetExpiresAt) {
-                tracking.target = context.history.committed();
-                tracking.targetExpiresAt = context.protocolNanos() + timeoutNanos;
-            }
-            tracking.tracked = !follower.match.isBefore(tracking.target) && !isSlow(follower);
-        }
-        return tracking.tracked;
-    }
-
-    /** Forwarded requests are no sign of life here, because a node that hears nothing still sends them. */
-    private boolean hasFailed(FollowerProgress follower) {
         long now = context.protocolNanos();
-        if (now - follower.tracking.acknowledgedAt < timeoutNanos) {
-            return false;
+        accountForTime(now);
+        if (now >= scanDueAt || isScanOutdated()) {
+            scan(now);
         }
-        // Heartbeats wait behind a large batch. The node's pings then show that it receives.
-        long silenceMax = awaitsReports && context.links.isConnectedBothWays(follower.peer, now)
-                ? context.settings.timings().followerTimeout().toNanos()
-                : timeoutNanos;
-        // The disk gets a batch only some time after it was sent, and its report takes time too.
-        boolean diskHangs = isAckOverdue(follower) && (!awaitsReports || follower.diskWaitNanos >= timeoutNanos / 2);
-        long answeredAt = Math.max(follower.tracking.acknowledgedAt, follower.heartbeatAnsweredAt);
-        return now - answeredAt >= silenceMax || diskHangs;
+        if (slowest != null && weak.costTooMuch()) {
+            weak.leaveBehind(slowPeers(), now);
+            scan(now);
+        }
+        paceSetter.record(slowest == null ? null : slowest.peer, now);
+        idle = slowest != null && context.history.committed().equals(context.history.last());
+        waits = slowest != null || arrivals.holdsBack(lead.required());
+        return waits;
     }
 
-    private boolean isSlow(FollowerProgress follower) {
-        return follower.match.isBefore(required) || isAckOverdue(follower);
+    private void accountForTime(long now) {
+        // After a longer gap, the requests had expired.
+        long waitedNanos = waits ? Math.min(now - checkedAt, heartbeatNanos) : 0;
+        long idleNanos = idle ? waitedNanos : 0;
+        context.slowNodeWaitNanos += waitedNanos;
+        weak.onIdle(idleNanos);
+        weak.onBusy(now - checkedAt - idleNanos, followers.all().size() - 1);
+        checkedAt = now;
     }
 
-    private boolean isAckOverdue(FollowerProgress follower) {
-        return follower.sender != null && follower.sender.unacknowledgedNanos() >= timeoutNanos;
+    private boolean isScanOutdated() {
+        FollowerProgress awaited = slowest;
+        return awaited == null ? heldByAll.isBefore(lead.required()) : !followers.has(awaited) || !isAwaited(awaited);
+    }
+
+    private void scan(long now) {
+        FollowerProgress found = null;
+        heldByAll = context.history.last();
+        for (FollowerProgress follower : followers.all()) {
+            if (tracked.update(follower)) {
+                heldByAll = Zxid.min(heldByAll, follower.match);
+                if (tracked.isSlow(follower) && (found == null || follower.match.isBefore(found.match))) {
+                    found = follower;
+                }
+            }
+        }
+        slowest = found;
+        scanDueAt = now + heartbeatNanos / SCANS_PER_HEARTBEAT;
+    }
+
+    private List<PeerId> slowPeers() {
+        return followers.all().stream()
+                .filter(this::isAwaited)
+                .map(follower -> follower.peer)
+                .toList();
+    }
+
+    private boolean isAwaited(FollowerProgress follower) {
+        return tracked.update(follower) && tracked.isSlow(follower);
     }
 
     /** Whether this node works, and is behind only as far as the leader allows. */
     boolean tracks(FollowerProgress follower) {
-        return context.driver.waitsForSlowNodes() && updateTracked(follower);
+        return context.driver.waitsForSlowNodes() && tracked.update(follower);
     }
 
     /** Whether the leader tracks this node, and its link or that of another node seems to be full. */
     boolean paces(FollowerProgress follower) {
-        long heartbeat = context.settings.timings().heartbeat().toNanos();
         return tracks(follower)
-                && (isPacing() || (follower.sender != null && follower.sender.unacknowledgedNanos() > heartbeat));
+                && (isPacing() || (follower.sender != null && follower.sender.unacknowledgedNanos() > heartbeatNanos));
     }
 
     boolean isPacing() {
@@ -175,12 +150,17 @@ final class SlowNodes {
     boolean delaysTransfer(long drainedNanos) {
         return drainedNanos < timeoutNanos
                 && followers.all().stream()
-                        .anyMatch(
-                                follower -> updateTracked(follower) && follower.match.isBefore(context.history.last()));
+                        .anyMatch(follower ->
+                                tracked.update(follower) && follower.match.isBefore(context.history.last()));
     }
 
     @Nullable
     PeerId paceSetter() {
         return paceSetter.get(context.protocolNanos());
+    }
+
+    @Nullable
+    LeftBehind leftBehind() {
+        return weak.get(context.protocolNanos());
     }
 }

@@ -22,6 +22,7 @@ import io.zab.protocol.Effects;
 import io.zab.protocol.ForeignNode;
 import io.zab.protocol.Invariant;
 import io.zab.protocol.InvariantBrokenException;
+import io.zab.protocol.LeftBehind;
 import io.zab.protocol.Mark;
 import io.zab.protocol.PayloadLimit;
 import io.zab.protocol.PeerSettings;
@@ -622,6 +623,16 @@ public final class Peer {
     /** Returns the node that sets the pace of this leader's writes, or null (rule L14). */
     public @Nullable PeerId paceSetter() {
         return role instanceof Leading leading ? leading.paceSetter() : null;
+    }
+
+    /** Returns the nodes that this leader has stopped waiting for in the last minute, or null (rule L14). */
+    public @Nullable LeftBehind leftBehind() {
+        return role instanceof Leading leading ? leading.leftBehind() : null;
+    }
+
+    /** Returns how long this peer has held requests back for slow nodes, in all of its epochs (rule L14). */
+    public long slowNodeWaitNanos() {
+        return context.slowNodeWaitNanos;
     }
 
     /** Returns the peers that each connected peer last reported hearing. */

@@ -69,6 +69,9 @@ public final class PeerContext {
     public final SoleVoterGuard soleVoterGuard;
     public final PayloadAgreement payloadLimit = new PayloadAgreement(this);
 
+    /** How long this peer, as a leader, has held requests back for slow nodes (rule L14). */
+    public long slowNodeWaitNanos;
+
     /** This peer's acknowledgements to itself, after they have passed the durable gate. */
     private final ArrayDeque<Message> toSelf = new ArrayDeque<>();
 

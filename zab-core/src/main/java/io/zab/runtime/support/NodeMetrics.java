@@ -38,6 +38,7 @@ public final class NodeMetrics implements NodeListener {
     private boolean ready;
     private boolean inFailover;
     private long failoverNanos;
+    private long slowNodeWaitNanos;
 
     NodeMetrics(String cluster, PeerId self, NodeLog log) {
         this.log = log;
@@ -121,6 +122,15 @@ public final class NodeMetrics implements NodeListener {
         }
         if (!same) {
             publish(MetricsListener::onPeersChanged);
+        }
+    }
+
+    /** Reports how much this total has grown since the last call. Protocol thread. */
+    public void checkSlowNodeWait(long totalNanos) {
+        long nanos = totalNanos - slowNodeWaitNanos;
+        if (nanos > 0) {
+            slowNodeWaitNanos = totalNanos;
+            publish(listener -> listener.onSlowNodeWait(nanos));
         }
     }
 

@@ -3,22 +3,25 @@ package io.zab.protocol.leader;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.DriverSettings;
+import io.zab.protocol.LeftBehind;
 import io.zab.protocol.LinkLab;
 import io.zab.protocol.LocalCluster;
 import io.zab.protocol.PeerSettings;
+import io.zab.protocol.ReadRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /**
  * Three voters and two observers in virtual time, with the default timeouts and a hundredth of the default sizes. Voter 3 leads.
- * An importer writes up to 100 records of 1 kB per second, which is three times what a slow link carries.
+ * An importer writes up to 100 records of 1 kB per second, which is three times what a full uplink carries to each node.
  */
 final class ImportLab {
     static final int LEADER = 3;
     static final int OBSERVER = 40;
     static final int OTHER_OBSERVER = 41;
     static final int SLOW_RECORDS_PER_SECOND = 33;
+    static final int SLOW_BYTES_PER_SECOND = SLOW_RECORDS_PER_SECOND * 1_040;
     static final int LEADER_TIMEOUT_MILLIS = 900;
 
     /** A leader that waits for slow nodes runs at most this far ahead of them, and by one more batch. */
@@ -26,12 +29,18 @@ final class ImportLab {
 
     private static final int ROUND_MILLIS = 10;
     private static final int RECORD_BYTES = 1_000;
+    private static final int RENEWAL_ROUNDS = 30;
     private static final PeerSettings.Limits LIMITS =
             new PeerSettings.Limits(10_000, 320_000, 80_000, 160_000, 160_000, 320_000, 80_000, 640, 4096, 1_000_000);
 
     final LocalCluster cluster;
     private final ArrayDeque<LocalCluster.TextRequest> inFlight = new ArrayDeque<>();
     int importer = LEADER;
+
+    private record Renewal(long beganAt, long deadlineNanos) implements ReadRequest {}
+
+    private int rounds;
+    private long renewedAt;
 
     ImportLab(boolean waitsForSlowNodes) {
         this(waitsForSlowNodes, LEADER_TIMEOUT_MILLIS);
@@ -49,7 +58,7 @@ final class ImportLab {
                 waitsForSlowNodes);
         var timings = new PeerSettings.Timings(
                 Duration.ofMillis(100),
-                Duration.ofSeconds(1),
+                Duration.ofMillis(Math.max(1000, leaderTimeoutMillis)),
                 Duration.ofMillis(leaderTimeoutMillis),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(1),
@@ -66,9 +75,25 @@ final class ImportLab {
         cluster.runRounds(300);
     }
 
-    /** Gives these nodes a slow link, and all others a fast one. */
+    /** Narrows every uplink, and gives these nodes a third of the others' share of it. Without nodes, the uplinks are fast. */
     void slowDown(Integer... nodes) {
-        cluster.bytesPerSecond = to -> List.of(nodes).contains(to) ? SLOW_RECORDS_PER_SECOND * (RECORD_BYTES + 40) : 0;
+        shareUplinks(nodes.length == 0 ? 0 : SLOW_BYTES_PER_SECOND, nodes);
+    }
+
+    /** Like {@link #slowDown}, with uplinks that carry so much to each of four nodes. */
+    void shareUplinks(int bytesPerSecond, Integer... slow) {
+        cluster.uplinkBytesPerSecond = from -> 4 * bytesPerSecond;
+        cluster.uplinkShare = to -> List.of(slow).contains(to) ? 1 : 3;
+    }
+
+    /** Lets one node receive at this rate, and the others twice as fast. On such links, heartbeats wait behind whole batches. */
+    void narrowLinks(int bytesPerSecond, int slow) {
+        cluster.bytesPerSecond = to -> to == slow ? bytesPerSecond : 2 * bytesPerSecond;
+    }
+
+    /** Gives each of these nodes a narrow link of its own, and all others a fast one. */
+    void weaken(Integer... nodes) {
+        cluster.bytesPerSecond = to -> List.of(nodes).contains(to) ? SLOW_BYTES_PER_SECOND : 0;
     }
 
     void stall(LinkLab.Links links) {
@@ -108,9 +133,34 @@ final class ImportLab {
         return new Run(written, pauseMax, longPauses, lagMax);
     }
 
+    /** Like {@link #run}, while a node renews a lease as a session does. Returns the shortest lease that would have lasted. */
+    long leaseMillisNeeded(double seconds, int holder, int recordBytes, int inFlightMax) {
+        LocalCluster.Node node = cluster.node(holder);
+        renewedAt = renewedAt == 0 ? cluster.now() : renewedAt;
+        long neededNanos = 0;
+        for (int round = 0; round < seconds * 1000 / ROUND_MILLIS; round++) {
+            if (rounds++ % RENEWAL_ROUNDS == 0) {
+                node.peer.barrier(new Renewal(cluster.now(), Long.MAX_VALUE / 2));
+            }
+            run(ROUND_MILLIS / 1000.0, holder, recordBytes, inFlightMax);
+            neededNanos = Math.max(neededNanos, cluster.now() - renewedAt);
+            Zxid committed = node.peer.status().committed();
+            node.readIndexes.forEach((read, index) -> {
+                if (!index.isAfter(committed)) {
+                    renewedAt = Math.max(renewedAt, ((Renewal) read).beganAt);
+                }
+            });
+        }
+        return neededNanos / 1_000_000;
+    }
+
     long lagOf(int id) {
         LocalCluster.Node node = cluster.node(id);
         return node == null ? 0 : cluster.node(importer).state.size() - node.state.size();
+    }
+
+    LeftBehind leftBehind() {
+        return cluster.leader().peer.leftBehind();
     }
 
     PeerId paceSetter() {

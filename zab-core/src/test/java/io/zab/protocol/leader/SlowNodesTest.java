@@ -6,6 +6,7 @@ import static io.zab.protocol.leader.ImportLab.LEADER_TIMEOUT_MILLIS;
 import static io.zab.protocol.leader.ImportLab.LEAD_RECORDS;
 import static io.zab.protocol.leader.ImportLab.OBSERVER;
 import static io.zab.protocol.leader.ImportLab.OTHER_OBSERVER;
+import static io.zab.protocol.leader.ImportLab.SLOW_BYTES_PER_SECOND;
 import static io.zab.protocol.leader.ImportLab.SLOW_RECORDS_PER_SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,21 +51,21 @@ class SlowNodesTest {
         ImportLab plain = new ImportLab(/* waitsForSlowNodes= */ false);
         plain.slowDown(OBSERVER);
 
-        assertThat(plain.runImport(12, OBSERVER).lagRecordsMax()).isGreaterThan(700);
+        assertThat(plain.runImport(12, OBSERVER).lagRecordsMax()).isGreaterThan(300);
         assertThat(plain.paceSetter()).isNull();
     }
 
     /** Such a link needs ten seconds for the lead. */
     @Test
     void verySlowLinkDoesNotFillWithSmallWrites() {
-        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 2_000 : 0;
+        lab.shareUplinks(2_000, OBSERVER);
         assertThat(lab.run(20, OBSERVER, 1, 1).lagRecordsMax()).isLessThan(40);
     }
 
     /** Heartbeats wait behind a record, which takes 0.9 s, as 1 MiB does at 10 Mbit/s. */
     @Test
     void nodeThatIsSilentWhileItReceivesALargeRecordHasNotFailed() {
-        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 11_000 : 0;
+        lab.narrowLinks(11_000, OBSERVER);
         assertThat(lab.run(10, OBSERVER, LARGE_BYTES, 10).lagRecordsMax()).isLessThanOrEqualTo(3);
     }
 
@@ -122,6 +123,7 @@ class SlowNodesTest {
         lab.runImport(3, node);
 
         failure.begin(lab, node);
+        lab.slowDown(); // The pause then includes no time for sending the next batch.
         Run run = lab.runImport(6, node);
 
         assertThat(run.pauseMillisMax()).isLessThanOrEqualTo(LEADER_TIMEOUT_MILLIS);
@@ -134,7 +136,7 @@ class SlowNodesTest {
     void failedNodeDelaysAnImportByAtMostAShortLeaderTimeoutToo(Failure failure, int node) {
         for (int leaderTimeoutMillis = 400; leaderTimeoutMillis <= 800; leaderTimeoutMillis += 100) {
             var hasty = new ImportLab(/* waitsForSlowNodes= */ true, leaderTimeoutMillis);
-            hasty.slowDown(node);
+            hasty.narrowLinks(SLOW_BYTES_PER_SECOND, node);
             assertThat(hasty.runImport(4, node).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
 
             failure.begin(hasty, node);
@@ -168,16 +170,18 @@ class SlowNodesTest {
     @ParameterizedTest
     @ValueSource(ints = {2, OBSERVER})
     void recoveredNodeCountsAgainOnlyOnceItHasCaughtUp(int node) {
-        lab.slowDown(node);
+        lab.weaken(node);
         Failure.HANGING_DISK.begin(lab, node);
         lab.runImport(1.5, node);
 
         lab.cluster.node(node).diskPaused = false;
         assertThat(lab.runImport(1.5, node).pauseMillisMax()).isEqualTo(10);
 
-        lab.slowDown();
+        lab.weaken();
         lab.runImport(3, node);
         lab.slowDown(node);
+        // The lead has grown with the fast import, and shrinks again within the timeout.
+        assertThat(lab.runImport(2, node).lagRecordsMax()).isLessThanOrEqualTo(2 * LAG_RECORDS_MAX);
         assertThat(lab.runImport(5, node).lagRecordsMax()).isLessThanOrEqualTo(LAG_RECORDS_MAX);
     }
 
@@ -224,10 +228,24 @@ class SlowNodesTest {
         assertThat(lab.cluster.node(LEADER).transferred).last().isEqualTo("2 leads");
     }
 
+    /** Each node gets two records per second, as with 1 MiB at 2 MB/s. The default lease is 3 s. */
+    @ParameterizedTest
+    @CsvSource({"3, 3", "3, 30", "2, 3", "2, 30", "1, 3", "1, 30", "40, 30"})
+    void importerOfLargeRecordsRenewsItsLeaseThroughATransfer(int importer, int inFlight) {
+        lab.importer = importer;
+        lab.shareUplinks(2 * LARGE_BYTES, importer);
+        lab.leaseMillisNeeded(4, importer, LARGE_BYTES, inFlight);
+
+        lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
+
+        assertThat(lab.leaseMillisNeeded(8, importer, LARGE_BYTES, inFlight)).isLessThan(2_000);
+        assertThat(lab.cluster.node(LEADER).transferred).last().isEqualTo("2 leads");
+    }
+
     @Test
     void newLeaderWaitsForASlowNodeThatLacksTwoLargeRecords() {
         lab.importer = 1;
-        lab.cluster.bytesPerSecond = to -> to == OBSERVER ? 19_000 : 0;
+        lab.narrowLinks(19_000, OBSERVER);
         lab.run(3.2, OBSERVER, LARGE_BYTES, 10);
 
         lab.cluster.stop(LEADER);
@@ -253,7 +271,7 @@ class SlowNodesTest {
         lab.cluster.node(LEADER).peer.transfer(() -> PeerId.of(2));
         lab.runImport(0.6, OBSERVER);
 
-        lab.slowDown(50);
+        lab.weaken(50);
         lab.cluster.start(50, 1, 2, 3);
 
         assertThat(lab.runImport(3, 50).pauseMillisMax()).isEqualTo(10);
