@@ -35,7 +35,7 @@ maven() {
   mvn -B --no-transfer-progress "$@" | tee -a "$logs/maven"
 }
 
-# Unlike "mvn clean", it keeps the releases' jars in target/baseline.
+# Unlike "mvn clean", it keeps the last release's jars in target/baseline.
 build_afresh() {
   rm -rf zab-*/target
   maven "$@"
@@ -80,7 +80,7 @@ finish() {
 trap finish EXIT
 
 has_history() {
-  git cat-file -e "$(sed -n 's/^0.1.0=//p' compatibility/baseline.properties)^{commit}" 2>/dev/null
+  git cat-file -e "$(sed -n 's/^commit=//p' compatibility/baseline.properties)^{commit}" 2>/dev/null
 }
 
 install_packages() {
@@ -99,6 +99,6 @@ prepare() {
     install_packages chromium chromium-driver fonts-dejavu-core openssl
   fi
   if ! has_history; then
-    echo "ci: WARNING: this checkout lacks the releases' commits, so upgrade tests are skipped" >&2
+    echo "ci: WARNING: this checkout lacks the last release's commit, so upgrade tests are skipped" >&2
   fi
 }

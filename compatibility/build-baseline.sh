@@ -2,24 +2,13 @@
 # Builds the baseline release from git history and prints the directory that holds its jars. The jars are cached
 # under target/baseline, so only the first call builds.
 #
-#   compatibility/build-baseline.sh [VERSION] [MAVEN_OPTION ...]
-#
-# With a version, it builds that release instead.
+#   compatibility/build-baseline.sh [MAVEN_OPTION ...]
 #
 # Exit status: 0 on success, 3 if the release's commit is not available (shallow clone or source archive).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-key=commit
-if [[ ${1-} == [0-9]* ]]; then
-  grep -qxF "version=$1" compatibility/baseline.properties || key=$1
-  shift
-fi
-commit=$(sed -n "s/^$key=//p" compatibility/baseline.properties)
-if [[ -z $commit ]]; then
-  echo "compatibility/baseline.properties lists no release $key. Omit the version to build the baseline." >&2
-  exit 2
-fi
+commit=$(sed -n 's/^commit=//p' compatibility/baseline.properties)
 jars=$PWD/target/baseline/$commit
 
 if [[ ! -d $jars ]]; then

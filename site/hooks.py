@@ -15,24 +15,6 @@ LINK = re.compile(r"\[([^\]]*)\]\(([^)#:\s]+)(#[^)\s]*)?\)")
 SETTINGS = re.compile(r"^\| Property \| Builder \| Flag \| Default \| Meaning \|\n.*\n((?:\|.*\n)+)", re.MULTILINE)
 JAVADOC = {page.parents[3].name: page.parent for page in sorted(ROOT.glob("zab-*/target/reports/apidocs/index.html"))}
 
-# The present address of each page that was merged or moved.
-MOVED = {
-    "docs/develop/samples.html": "docs/develop/embed.html#copy-a-whole-project",
-    "docs/develop/share-a-cluster.html": "docs/operate/clients.html#share-a-cluster",
-    "docs/develop/transport.html": "docs/reference/transport.html",
-    "docs/develop/typed-state-machines.html": "docs/develop/build-a-service.html",
-    "docs/internals/glossary.html": "docs/glossary.html",
-    "docs/operate/clear-a-backlog.html": "docs/operate/memory.html#clear-a-backlog",
-    "docs/recipes/getting-started.html": "docs/develop/embed.html",
-}
-REDIRECT = """<!doctype html>
-<meta charset="utf-8">
-<title>This page has moved</title>
-<script>const to = new URL("{0}", location); to.hash = location.hash || to.hash; location.replace(to)</script>
-<noscript><meta http-equiv="refresh" content="0; url={0}"></noscript>
-<a href="{0}">This page has moved.</a>
-"""
-
 
 def links(page, text):
     """Returns the target of each link, as a path in the repository."""
@@ -68,10 +50,6 @@ def on_files(files, config):
             if path.endswith(".md"):
                 pending += links(path, (ROOT / path).read_text("utf-8"))
 
-    for old, new in MOVED.items():
-        if re.sub(r"\.html.*", ".md", new) not in files.src_uris:
-            raise PluginError(f"{old} redirects to {new}, which is not a page. Correct MOVED in site/hooks.py.")
-        files.append(File.generated(config, old, content=REDIRECT.format(get_relative_url(new, old))))
     for sample in ROOT.glob("samples/*/pom.xml"):
         files.append(File.generated(config, f"samples/{sample.parent.name}.zip", content=zip_project(sample.parent)))
     add_folder(files, config, "mermaid", ROOT / "target/mermaid/package")

@@ -22,7 +22,6 @@ class PagesTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
-    private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
     @Test
     void everyJavaExampleIsAnExcerptOfACompiledSource() {
@@ -64,27 +63,15 @@ class PagesTest {
         assertThat(broken).isEmpty();
     }
 
-    @Test
-    void readmeKeepsTheAnchorsOfAllReleases() {
-        String released = """
-                a-cluster-by-hand compatibility documentation embed-it examples find-the-protocol guarantees
-                guarantees-and-limits install limits modules performance replicate-your-own-state see-it-fail-over
-                status try-it use-the-recipes when-to-choose-zab where-next write-a-service zab
-                """;
-
-        assertThat(anchors(ROOT.resolve("README.md"))).contains(released.split("\\s+"));
-    }
-
-    /** Returns the explicit anchors, and those that GitHub derives from the headings. */
+    /** Returns the anchors that GitHub derives from the headings. */
     private static List<String> anchors(Path page) {
         String text = CODE_BLOCK.matcher(read(page)).replaceAll("");
-        Stream<String> derived = HEADING.matcher(text)
+        return HEADING.matcher(text)
                 .results()
                 .map(heading -> heading.group(1)
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("[^\\p{L}\\p{N} _-]", "")
-                        .replace(' ', '-'));
-        return Stream.concat(derived, ANCHOR.matcher(text).results().map(anchor -> anchor.group(1)))
+                        .replace(' ', '-'))
                 .toList();
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Gives tests the releases named in {@code compatibility/baseline.properties}. Such tests belong to the long tier. */
+/** Gives tests the release named in {@code compatibility/baseline.properties}. Such tests belong to the long tier. */
 public final class BaselineRelease {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -28,25 +28,15 @@ public final class BaselineRelease {
      * of a short test timeout. Without the history the calling test is skipped, unless the system property
      * {@code zab.baseline.jar} names a jar to use instead.
      */
-    public static Path exampleJar() throws IOException, InterruptedException {
-        return jar("zab.baseline.jar");
-    }
-
-    /** Like {@link #exampleJar()}, for an earlier release. Its system property is {@code zab.VERSION.jar}. */
-    public static Path exampleJar(String version) throws IOException, InterruptedException {
-        return jar("zab." + version + ".jar", version);
-    }
-
-    private static synchronized Path jar(String property, String... options) throws IOException, InterruptedException {
-        String given = System.getProperty(property);
-        Path jar = given == null ? build(options).resolve("zab-examples.jar") : ROOT.resolve(given);
+    public static synchronized Path exampleJar() throws IOException, InterruptedException {
+        String given = System.getProperty("zab.baseline.jar");
+        Path jar = given == null ? build().resolve("zab-examples.jar") : ROOT.resolve(given);
         assertThat(jar).isRegularFile();
         return jar;
     }
 
-    private static Path build(String... options) throws IOException, InterruptedException {
+    private static Path build() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("bash", "compatibility/build-baseline.sh"));
-        command.addAll(List.of(options));
         // Set by Surefire. The nested build uses the same Maven repository as the outer one.
         String repository = System.getProperty("localRepository");
         if (repository != null) {

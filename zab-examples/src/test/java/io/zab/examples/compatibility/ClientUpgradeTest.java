@@ -3,7 +3,6 @@ package io.zab.examples.compatibility;
 import static io.zab.server.ChildJvm.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.examples.compatibility.EmbeddedNode.Features;
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.server.ChildJvm;
 import io.zab.server.cli.CommandRun;
@@ -25,12 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Upgrades three servers while a client of their release and a current client stay connected. So each client works with
- * old servers, with a mixed cluster, and with current servers.
+ * Upgrades three servers while a current client, and a client and an observer of their release, stay connected. So each
+ * works with old servers, with a mixed cluster, and with current servers.
  */
 @Tag("long")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -55,60 +52,42 @@ class ClientUpgradeTest extends ProcessUpgrade {
     }
 
     @Test
-    void oldAndNewClientsKeepTheirRecipesWhileTheServersAreUpgraded() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar(), Features.VERSION_6);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0.13.0, VERSION_6",
-        "0.12.0, VERSION_6",
-        "0.11.0, VERSION_6",
-        "0.10.0, VERSION_6",
-        "0.9.0, VERSION_6",
-        "0.8.0, VERSION_6",
-        "0.7.0, VERSION_6",
-        "0.6.0, VERSION_5",
-        "0.5.0, VERSION_4"
-    })
-    void clientsKeepTheirRecipesDuringAnUpgradeFromAnOlderRelease(String version, Features features) throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar(version), features);
-    }
-
-    private void upgradeAndVerify(Path releaseJar, Features features) throws Exception {
+    void clientsAndAnObserverKeepTheirRecipesWhileTheServersAreUpgraded() throws Exception {
         ports = FreePorts.find(3 * IDS.size());
         Files.writeString(directory.resolve("tokens"), TOKEN + " client ns=* app=*");
         runs = Files.createFile(directory.resolve("runs"));
-        start(releaseJar);
-        startClient("old", release, features);
-        startClient("new", CURRENT, features);
+        start(BaselineRelease.exampleJar());
+        String servers = IDS.stream().map(this::clientPort).collect(Collectors.joining(","));
+        String[] client = {"zab.servers=" + servers, "zab.token=" + TOKEN};
+        startService("old", release, client);
+        startService("new", CURRENT, client);
+        startService("observer", release, "zab.cluster=example", "zab.peers=" + peers(), "zab.observer=true");
 
         upgrade();
 
         EmbeddedUpgradeTest.assertNoOccurrenceStartedTwice(runs);
     }
 
-    private void startClient(String name, String classPath, Features features) throws IOException {
-        List<String> arguments = List.of(
+    private void startService(String name, String classPath, String... settings) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
                 runs.toString(),
-                features.name(),
                 "name=" + name,
-                "zab.servers=" + IDS.stream().map(this::clientPort).collect(Collectors.joining(",")),
-                "zab.token=" + TOKEN,
                 "zab.tls.enabled=false",
                 "zab.recipes.lease=" + DEADLINE,
                 "zab.propose-timeout=" + DEADLINE,
-                "zab.startup-timeout=" + DEADLINE);
+                "zab.startup-timeout=" + DEADLINE));
+        arguments.addAll(List.of(settings));
         Path log = directory.resolve(name + ".log");
         clients.put(name, new ChildJvm(classPath, EmbeddedNode.class.getName(), arguments, log, true));
     }
 
+    private String peers() {
+        return IDS.stream().map(id -> id + "=127.0.0.1:" + ports.get(id - 1)).collect(Collectors.joining(","));
+    }
+
     @Override
     ChildJvm launch(int id, String classPath) throws IOException {
-        String peers = IDS.stream()
-                .map(each -> each + "=127.0.0.1:" + ports.get(each - 1))
-                .collect(Collectors.joining(","));
-        List<String> arguments = new ArrayList<>(List.of("node", "--id", "" + id, "--cluster", peers));
+        List<String> arguments = new ArrayList<>(List.of("node", "--id", "" + id, "--peers", peers()));
         arguments.addAll(List.of("--data", "" + dataDir(id), "--http", api(id).getAuthority()));
         arguments.addAll(List.of("--client-port", clientPort(id), "--client-plaintext", "--until-stdin-closes"));
         arguments.addAll(List.of("--client-tokens", "" + directory.resolve("tokens")));
@@ -120,7 +99,7 @@ class ClientUpgradeTest extends ProcessUpgrade {
         return leaderSeenAt(http, api(id));
     }
 
-    /** Sets a quota through the server, and lets both clients use the recipes through the servers of their choice. */
+    /** Sets a quota through the server, and lets each service use the recipes. */
     @Override
     boolean tryRound(int id, String name) throws Exception {
         for (String client : clients.keySet()) {

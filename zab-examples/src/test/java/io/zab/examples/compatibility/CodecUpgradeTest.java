@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link Codec#records} writes, reads and refuses generated values and corrupt bytes exactly as release 0.6.0 does. */
+/** {@link Codec#records} writes, reads and refuses generated values and corrupt bytes exactly as the last release does. */
 @Tag("long")
 @Timeout(300)
 class CodecUpgradeTest {
@@ -37,7 +37,7 @@ class CodecUpgradeTest {
     static void loadBothReleases() throws Exception {
         URL tests = locationOf(CodecUpgradeTest.class);
         URL generated = compiled.toUri().toURL();
-        URL jar = BaselineRelease.exampleJar("0.6.0").toUri().toURL();
+        URL jar = BaselineRelease.exampleJar().toUri().toURL();
         ClassLoader jdk = ClassLoader.getPlatformClassLoader();
         released = new URLClassLoader(new URL[] {tests, generated, jar}, jdk);
         current = new URLClassLoader(new URL[] {tests, generated, locationOf(Codec.class)}, jdk);

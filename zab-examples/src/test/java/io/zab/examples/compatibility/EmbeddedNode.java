@@ -2,7 +2,6 @@ package io.zab.examples.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.zab.ClusterAdmin;
 import io.zab.Codec;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
@@ -44,11 +43,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The application of {@link EmbeddedUpgradeTest} and {@link ClientUpgradeTest}. It also runs on the releases since 0.3.0.
+ * The application of {@link EmbeddedUpgradeTest} and {@link ClientUpgradeTest}. It also runs on the last release.
  *
- * <p>Its arguments are a file to which it appends each run of its job, its {@link Features}, and its settings as
- * {@code key=value}. A client has the setting {@code name}, and also uses {@link Subscriptions}. It answers each line of
- * its input with one line.
+ * <p>Its arguments are a file to which it appends each run of its job, and its settings as {@code key=value}. With
+ * {@code name} it also uses {@link Subscriptions}, and with {@code diverging=true} a state machine that diverges on
+ * request. It answers each line of its input with one line.
  */
 final class EmbeddedNode {
     /** The answer after a failure that an election may cause. */
@@ -57,35 +56,18 @@ final class EmbeddedNode {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    /** What the application uses. Each constant includes the recipes of the earlier ones. */
-    enum Features {
-        /** The recipes of 0.3.0. */
-        VERSION_2,
-        /** The recipes of 0.4.0. */
-        VERSION_3,
-        /** The recipes of 0.5.0. */
-        VERSION_4,
-        /** The recipes of 0.6.0. */
-        VERSION_5,
-        /** The recipes of 0.7.0. */
-        VERSION_6,
-        /** A state machine that diverges on request. */
-        DIVERGING
-    }
-
     private EmbeddedNode() {}
 
     public static void main(String[] arguments) throws Exception {
         PrintStream answers = System.out;
         System.setOut(System.err);
         Path runs = Path.of(arguments[0]);
-        Features features = Features.valueOf(arguments[1]);
         Properties settings = new Properties();
         Stream.of(arguments)
-                .skip(2)
+                .skip(1)
                 .map(each -> each.split("=", 2))
                 .forEach(pair -> settings.setProperty(pair[0], pair[1]));
-        try (Zab zab = features == Features.DIVERGING
+        try (Zab zab = Boolean.parseBoolean(settings.getProperty("diverging"))
                 ? Zab.start(
                         settings,
                         node -> node.stateMachine(new Diverging(Integer.parseInt(settings.getProperty("zab.id")))))
@@ -120,7 +102,7 @@ final class EmbeddedNode {
                             switch (words[0]) {
                                 case "publish" -> subscriptions.publish(words[1]);
                                 case "subscriptions" -> subscriptions.describe();
-                                default -> answer(zab, features, words[0], words[1]);
+                                default -> answer(zab, words[0], words[1]);
                             });
                 } catch (CompletionException e) {
                     System.err.println(line + " failed: " + e);
@@ -130,7 +112,7 @@ final class EmbeddedNode {
         }
     }
 
-    private static Object answer(Zab zab, Features features, String command, String argument) {
+    private static Object answer(Zab zab, String command, String argument) {
         return switch (command) {
             case "leader" -> {
                 NodeStatus status = zab.node().status();
@@ -139,18 +121,10 @@ final class EmbeddedNode {
                         : 0;
             }
             case "round" -> {
-                if (features != Features.VERSION_2) {
-                    version3Round(zab, argument);
-                }
-                if (features.compareTo(Features.VERSION_4) >= 0) {
-                    version4Round(zab, argument);
-                }
-                if (features.compareTo(Features.VERSION_5) >= 0) {
-                    version5Round(zab, argument);
-                }
-                if (features.compareTo(Features.VERSION_6) >= 0) {
-                    version6Round(zab, argument);
-                }
+                version3Round(zab, argument);
+                version4Round(zab, argument);
+                version5Round(zab, argument);
+                version6Round(zab, argument);
                 yield round(zab, argument);
             }
             case "free" -> zab.lock(argument).tryAcquire(Duration.ZERO).join().isPresent();
@@ -190,12 +164,6 @@ final class EmbeddedNode {
                         .backup(Path.of(argument), LONG)
                         .thenApply(done -> true)
                         .join();
-            case "held" -> zab.node().admin().pendingUpgrade().toString().contains("held back");
-            case "finish" ->
-                zab.node().admin().finishUpgrade(LONG).thenApply(done -> true).join();
-            case "compares" ->
-                Stream.of(ClusterAdmin.class.getMethods())
-                        .anyMatch(method -> method.getName().equals("compareReplicas"));
             case "compare" -> {
                 var result = zab.node()
                         .admin()

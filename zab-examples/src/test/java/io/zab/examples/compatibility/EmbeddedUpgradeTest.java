@@ -3,7 +3,6 @@ package io.zab.examples.compatibility;
 import static io.zab.server.ChildJvm.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.examples.compatibility.EmbeddedNode.Features;
 import io.zab.examples.tools.machine.FreePorts;
 import io.zab.server.ChildJvm;
 import java.io.IOException;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Upgrades an application that runs a job, a consumer and named workers, and whose log recycles its segments. */
 @Tag("long")
@@ -31,13 +28,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
 class EmbeddedUpgradeTest extends ProcessUpgrade {
     private static final String RECYCLED_SEGMENT = "\\p{XDigit}{16}-\\p{XDigit}+-\\p{XDigit}{16}\\.log";
-    private static final int OBSERVER = 9;
 
     private final List<String> mails = new ArrayList<>();
     private final Set<String> idsOfKeyedOffer = new HashSet<>();
     private String peers;
     private Path runs;
-    private Features features = Features.VERSION_6;
+    private boolean diverging;
 
     @BeforeEach
     void prepare() throws IOException {
@@ -48,63 +44,16 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
 
     @Test
     void upgradeFromTheBaselineKeepsEqualStateAndStartsNoOccurrenceTwice() throws Exception {
-        upgradeAndVerify(BaselineRelease.exampleJar());
-    }
+        start(BaselineRelease.exampleJar());
 
-    @ParameterizedTest
-    @CsvSource({
-        "0.13.0, VERSION_6",
-        "0.12.0, VERSION_6",
-        "0.11.0, VERSION_6",
-        "0.10.0, VERSION_6",
-        "0.9.0, VERSION_6",
-        "0.8.0, VERSION_6",
-        "0.7.0, VERSION_6",
-        "0.6.0, VERSION_5",
-        "0.5.0, VERSION_4",
-        "0.4.0, VERSION_3",
-        "0.3.0, VERSION_2"
-    })
-    void upgradeFromAnOlderReleaseKeepsEqualStateAndStartsNoOccurrenceTwice(String version, Features used)
-            throws Exception {
-        features = used;
-        upgradeAndVerify(BaselineRelease.exampleJar(version));
-    }
+        upgrade();
 
-    @Test
-    void statelessObserversOfBothVersionsWorkDuringAnUpgrade() throws Exception {
-        // The upgrade is held only if the release has an older version of the recipes.
-        start(BaselineRelease.exampleJar("0.9.0"));
-        nodes.put(OBSERVER, launch(OBSERVER, CURRENT));
-        roundOnEachNode();
-
-        replace(OBSERVER, release);
-        for (int id : IDS) {
-            roundOnEachNode();
-            restart(id, CURRENT, false);
-        }
-        roundOnEachNode();
-
-        replace(OBSERVER, CURRENT);
-        await("the held version", () -> confirms(OBSERVER, "held", ""));
-        replace(OBSERVER, release);
-        roundOnEachNode();
-
-        // The version is not active yet, so a voter can go back too.
-        restart(1, release, true);
-        roundOnEachNode();
-        restart(1, CURRENT, false);
-
-        replace(OBSERVER, CURRENT);
-        await("the end of the upgrade", () -> confirms(OBSERVER, "finish", ""));
-        roundOnEachNode();
-        verifyStep();
-        assertEqualState();
+        assertNoOccurrenceStartedTwice(runs);
     }
 
     @Test
     void suspensionOutlastsAnUpgradeAndEachVersionRepairsTheOther() throws Exception {
-        features = Features.DIVERGING;
+        diverging = true;
         start(BaselineRelease.exampleJar());
         roundOnEachNode();
         suspend(3);
@@ -130,19 +79,6 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
         });
     }
 
-    private void replace(int id, String classPath) throws Exception {
-        nodes.get(id).stop();
-        nodes.put(id, launch(id, classPath));
-    }
-
-    private void upgradeAndVerify(Path releaseJar) throws Exception {
-        start(releaseJar);
-
-        upgrade();
-
-        assertNoOccurrenceStartedTwice(runs);
-    }
-
     static void assertNoOccurrenceStartedTwice(Path runs) throws IOException {
         List<String[]> started =
                 Files.readAllLines(runs).stream().map(line -> line.split(" ")).toList();
@@ -153,13 +89,12 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
     @Override
     ChildJvm launch(int id, String classPath) throws IOException {
         // A suspended node does not become ready, and a snapshot from the leader would correct its state.
-        boolean diverging = features == Features.DIVERGING;
         List<String> arguments = List.of(
                 runs.toString(),
-                features.name(),
+                "diverging=" + diverging,
                 "zab.id=" + id,
                 "zab.peers=" + peers,
-                id == OBSERVER ? "zab.observer=true" : "zab.data-dir=" + dataDir(id),
+                "zab.data-dir=" + dataDir(id),
                 "zab.tls.enabled=false",
                 "zab.startup-timeout=" + (diverging ? "0s" : DEADLINE),
                 "zab.segment-size=64KB",
@@ -179,10 +114,7 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
         if (answer.equals(EmbeddedNode.RETRY)) {
             return false;
         }
-        mails.add(name);
-        if (features != Features.VERSION_2) {
-            mails.add(name + "-timed");
-        }
+        mails.addAll(List.of(name, name + "-timed"));
         idsOfKeyedOffer.add(answer);
         return true;
     }
@@ -216,18 +148,11 @@ class EmbeddedUpgradeTest extends ProcessUpgrade {
             return confirms(id, "backup", file.toString()) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
         });
         await("the end of the job's pause", () -> confirms(1, "resume", ""));
-        List<Integer> old = new ArrayList<>();
-        List<Integer> upgraded = new ArrayList<>();
-        for (int id : IDS) {
-            (confirms(id, "compares", "") ? upgraded : old).add(id);
-        }
-        if (!upgraded.isEmpty()) {
-            await("a comparison of nodes " + upgraded, () -> {
-                String answer = ask(upgraded.get(0), "compare", "");
-                assertThat(answer).doesNotStartWith("differ");
-                return answer.equals("unchecked " + old);
-            });
-        }
+        await("a comparison of all nodes", () -> {
+            String answer = ask(1, "compare", "");
+            assertThat(answer).doesNotStartWith("differ");
+            return answer.equals("unchecked []");
+        });
     }
 
     private boolean hasRecycledSegment(int id) throws IOException {

@@ -4,9 +4,6 @@ import static io.zab.server.ChildJvm.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.client.NodeClient;
-import io.zab.server.kv.KvStore;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -56,19 +53,14 @@ public final class EqualState {
         }
     }
 
-    /** Returns each section's id, version and bytes. Omits an unused key-value store, which only old releases write. */
-    private static ByteBuffer sections(ByteBuffer data) throws IOException {
-        ByteArrayOutputStream unusedStore = new ByteArrayOutputStream();
-        new KvStore().snapshot().writeTo(new DataOutputStream(unusedStore));
+    /** Returns each section's id, version and bytes. */
+    private static ByteBuffer sections(ByteBuffer data) {
         ByteBuffer all = ByteBuffer.allocate(data.remaining());
         for (int left = data.getInt(); left > 0; left--) {
             short id = data.getShort();
             short nameLength = data.getShort();
             int version = data.position(data.position() + nameLength).getInt();
-            ByteBuffer section = join(data, 0);
-            if (id != 0 || !section.equals(ByteBuffer.wrap(unusedStore.toByteArray()))) {
-                all.putShort(id).putInt(version).put(section);
-            }
+            all.putShort(id).putInt(version).put(join(data, 0));
         }
         return all.flip();
     }

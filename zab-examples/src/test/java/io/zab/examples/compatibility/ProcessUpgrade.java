@@ -63,8 +63,12 @@ abstract class ProcessUpgrade {
         }
     }
 
+    static String withTestClasses(Path releaseJar) {
+        return releaseJar + File.pathSeparator + Path.of("target/test-classes");
+    }
+
     void start(Path releaseJar) throws Exception {
-        release = releaseJar + File.pathSeparator + Path.of("target/test-classes");
+        release = withTestClasses(releaseJar);
         for (int id : IDS) {
             nodes.put(id, launch(id, release));
         }
@@ -104,6 +108,12 @@ abstract class ProcessUpgrade {
         awaitLeader();
         assertThat(dataDir(id)).isDirectory();
         assertThat(dataDir(id).resolve("quarantine")).doesNotExist();
+    }
+
+    /** Restarts a node that need not become a ready voter. */
+    void replace(int id, String classPath) throws Exception {
+        nodes.get(id).stop();
+        nodes.put(id, launch(id, classPath));
     }
 
     private void useAndCompare() throws Exception {

@@ -47,8 +47,7 @@ class SharedPortUpgradeTest {
 
     @Test
     void aReleasedProcessWithAPortForEachGroupIsAPeerOfSharingProcesses() throws Exception {
-        // 0.12.0 is the last release that cannot share a port.
-        String release = BaselineRelease.exampleJar("0.12.0") + File.pathSeparator + Path.of("target/test-classes");
+        String release = BaselineRelease.exampleJar() + File.pathSeparator + Path.of("target/test-classes");
         Tls.createSharedKey(directory.resolve("key"));
         ChildJvm one = launch(1, CURRENT, true);
         ChildJvm two = launch(2, CURRENT, true);

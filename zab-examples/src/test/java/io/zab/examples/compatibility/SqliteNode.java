@@ -25,7 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The program of {@link SqliteUpgradeTest}. It answers each line of its input. Its version 1 also runs on zab 0.8.0. */
+/** The program of {@link SqliteUpgradeTest}. It answers each line of its input. It also runs on the last release. */
 final class SqliteNode extends SqliteStateMachine<SqliteNode.Add, String> {
     static final String FAILED = "failed";
     static final String REJECTED = "rejected";

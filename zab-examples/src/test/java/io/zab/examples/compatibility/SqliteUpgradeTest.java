@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.sqlite.JDBC;
 
-/** Upgrades a SQLite cluster of 0.8.0 under writes whose effects depend on the constructor's rules. */
+/** Upgrades a SQLite cluster of the last release under writes whose effects depend on the constructor's rules. */
 @Tag("long")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Bash")
@@ -50,7 +50,7 @@ class SqliteUpgradeTest extends ProcessUpgrade {
 
     @Test
     void writesKeepTheirResultsThroughUpgradeDowngradeMoveToScriptsAndReplay() throws Exception {
-        Path jar = BaselineRelease.exampleJar("0.8.0");
+        Path jar = BaselineRelease.exampleJar();
         Path driver = Path.of(
                 JDBC.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         releasedSqlite = File.pathSeparator + jar.resolveSibling("zab-sqlite.jar") + File.pathSeparator + driver;
@@ -136,7 +136,7 @@ class SqliteUpgradeTest extends ProcessUpgrade {
                 "zab.peers=" + peers,
                 "zab.data-dir=" + dataDir(id),
                 "zab.observer=" + (id == OBSERVER),
-                // Without the hold, the recipes' newest version would become active, and no node could go back.
+                // Without the hold, a newer version of the recipes would become active, and no node could go back.
                 "zab.hold-upgrades=" + (version == 1 && id != OBSERVER),
                 "zab.tls.enabled=false",
                 "zab.startup-timeout=" + DEADLINE,

@@ -34,8 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Upgrades {@code zookeeper serve} while one session stays with each node, and a further one moves between them. */
 @Tag("long")
@@ -68,32 +66,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     @Test
     void upgradeFromTheBaselineKeepsEphemeralNodesAndWatches() throws Exception {
         startWithSessions(BaselineRelease.exampleJar());
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce("zk_tree_bytes"));
-        upgradeAndVerify();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0.13.0, zk_tree_bytes",
-        "0.12.0, zk_tree_bytes",
-        "0.11.0, zk_tree_bytes",
-        "0.10.0, zk_tree_bytes",
-        "0.9.0, zk_tree_bytes",
-        "0.8.0, zk_tree_bytes",
-        "0.7.0, zk_tree_bytes",
-        "0.6.0, zk_tree_bytes",
-        "0.5.0, zk_tree_bytes",
-        "0.4.0, zk_approximate_data_size"
-    })
-    void upgradeFromAnOlderReleaseKeepsEphemeralNodesAndWatches(String version, String sizeMetric) throws Exception {
-        startWithSessions(BaselineRelease.exampleJar(version));
-        await("version 2 of the mount on the old nodes", () -> chargesASharedAclOnce(sizeMetric));
-        upgradeAndVerify();
-    }
-
-    @Test
-    void upgradeFromVersionOneOfTheMountKeepsEphemeralNodesAndWatches() throws Exception {
-        startWithSessions(BaselineRelease.exampleJar("0.3.0"));
+        await("version 2 of the mount on the old nodes", this::chargesASharedAclOnce);
         upgradeAndVerify();
     }
 
@@ -110,7 +83,7 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
         upgrade();
 
         assertThat(steps).hasSize(STEPS);
-        await("version 2 of the mount", () -> chargesASharedAclOnce("zk_tree_bytes"));
+        await("version 2 of the mount", this::chargesASharedAclOnce);
         for (Session session : sessions) {
             retry(() -> assertThat(session.client().getEphemerals()).contains(member(session.client())));
         }
@@ -121,13 +94,13 @@ class ZookeeperUpgradeTest extends ProcessUpgrade {
     }
 
     /** The ACL is that of {@code /zookeeper/config}, so it costs nothing once it is shared. */
-    private boolean chargesASharedAclOnce(String chargedBytes) throws Exception {
+    private boolean chargesASharedAclOnce() throws Exception {
         List<String> sizes = new ArrayList<>();
         for (List<ACL> acl : List.of(OPEN_ACL_UNSAFE, READ_ACL_UNSAFE)) {
             client(1).create("/probe", null, acl, CreateMode.PERSISTENT);
             FourLetterWordMain.send4LetterWord("127.0.0.1", ports.get(0), "mntr")
                     .lines()
-                    .filter(line -> line.startsWith(chargedBytes))
+                    .filter(line -> line.startsWith("zk_tree_bytes"))
                     .forEach(sizes::add);
             client(1).delete("/probe", -1);
         }

@@ -39,7 +39,7 @@ class ProductionTest extends ProductionPage {
 
     @Test
     void fixedVotersOfTheLastReleaseGainDynamicMembershipNodeByNode() throws Exception {
-        String release = BaselineRelease.exampleJar("0.9.0").toString();
+        String release = BaselineRelease.exampleJar().toString();
         var untagged = SeatsProcesses.untaggedSeats();
         classPath = processes.compile("untagged", CLASS_PATH, untagged, TUTORIAL, PAGE);
         bookWithTheTutorial(processes.compile(

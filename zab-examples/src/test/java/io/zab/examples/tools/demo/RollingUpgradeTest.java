@@ -34,15 +34,11 @@ class RollingUpgradeTest {
 
     @Test
     void upgradeFromTheBaselineKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
-        upgradeAndVerify(baseline, directory);
-    }
-
-    static void upgradeAndVerify(String release, Path directory) throws Exception {
         try (ClusterUnderLoad cluster = new ClusterUnderLoad(directory)) {
-            cluster.start(release);
+            cluster.start(baseline);
             try (RecipeLoad recipes = new RecipeLoad(cluster.nodes())) {
                 recipes.awaitRoundOnEachNode();
-                upgrade(cluster, recipes, release);
+                upgrade(cluster, recipes, baseline);
                 recipes.stopAndVerify();
                 cluster.stopAndVerify();
             }
@@ -75,7 +71,7 @@ class RollingUpgradeTest {
      * An old leader transfers leadership to a new node, which then synchronizes it as an old follower. A stall of the
      * machine can cause a further election, which the old node may win.
      */
-    static void restartAsFollower(ClusterUnderLoad cluster, NodeProcess node, String release) throws Exception {
+    private static void restartAsFollower(ClusterUnderLoad cluster, NodeProcess node, String release) throws Exception {
         int restarts = 0;
         do {
             assertThat(restarts++)

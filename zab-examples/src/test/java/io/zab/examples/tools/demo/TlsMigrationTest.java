@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates three plaintext processes of release 0.1.0 to TLS under load. See docs/operate/secure.md. */
+/** Migrates three plaintext processes of the last release to TLS under load. See docs/operate/secure.md. */
 @Tag("long")
 @Timeout(400)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
@@ -27,7 +27,7 @@ class TlsMigrationTest {
 
     @BeforeAll
     static void buildBaseline() throws Exception {
-        baseline = BaselineRelease.exampleJar("0.1.0").toString();
+        baseline = BaselineRelease.exampleJar().toString();
     }
 
     @Test
