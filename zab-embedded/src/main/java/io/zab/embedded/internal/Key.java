@@ -87,6 +87,7 @@ public enum Key {
     HTTP_KEY("http.key", "", "--http-key", NODE, ZOOKEEPER),
     HTTP_TOKENS("http.tokens", "", "--http-tokens", NODE, ZOOKEEPER),
     HTTP_ALLOW_PLAINTEXT_TOKENS("http.allow-plaintext-tokens", "", "--allow-plaintext-tokens", NODE, ZOOKEEPER),
+    HTTP_ALLOW_ANONYMOUS("http.allow-anonymous", "", "--allow-anonymous", NODE, ZOOKEEPER),
 
     CLIENT_ADDRESS("client.address", "", "--client-port", NODE),
     CLIENT_CERT("client.cert", "", "--client-cert", NODE),

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.NodeStatus;
 import io.zab.embedded.internal.client.ClientPort;
 import io.zab.server.http.Gate;
+import io.zab.server.http.LocalGate;
 import io.zab.server.http.Periodic;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class ApiSecurity implements Gate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiSecurity.class);
     private static final long RELOAD_MILLIS = 1_000;
+    private static final String REMEDY = "To serve others, start the node with --http-tokens. If a service mesh or a"
+            + " firewall admits only trusted clients, use --allow-anonymous or zab.http.allow-anonymous=true instead";
 
     private final @Nullable HttpsCertificate certificate;
     private final @Nullable TokenFile tokenFile;
@@ -52,15 +55,26 @@ public final class ApiSecurity implements Gate, AutoCloseable {
     /** Names the token file by {@code flag} in messages. */
     public ApiSecurity(@Nullable Path chain, @Nullable Path key, @Nullable Path tokens, String flag)
             throws IOException {
+        this(chain, key, tokens, flag, new LocalGate(LocalGate.MONITORING::contains, REMEDY));
+    }
+
+    private ApiSecurity(
+            @Nullable Path chain, @Nullable Path key, @Nullable Path tokens, String flag, Gate withoutTokens)
+            throws IOException {
         this.certificate = chain == null ? null : new HttpsCertificate(chain, Objects.requireNonNull(key, "key"));
         this.tokenFile = tokens == null ? null : new TokenFile(tokens, flag);
-        this.tokenGate = tokenFile == null ? Gate.OPEN : new TokenGate(tokenFile::tokens);
+        this.tokenGate = tokenFile == null ? withoutTokens : new TokenGate(tokenFile::tokens);
         if (certificate != null) {
             repeat(certificate::reload);
         }
         if (tokenFile != null) {
             repeat(tokenFile::reload);
         }
+    }
+
+    /** Loads the keys of an API that serves its data to other machines without tokens. */
+    public static ApiSecurity anonymous(@Nullable Path chain, @Nullable Path key) throws IOException {
+        return new ApiSecurity(chain, key, null, "", Gate.OPEN);
     }
 
     private void repeat(Runnable reload) {

@@ -35,12 +35,23 @@ final class ApiOptions {
                     + " encrypts the traffic.")
     private boolean allowPlaintextTokens;
 
+    @CommandLine.Option(
+            names = "--allow-anonymous",
+            description = "Without --http-tokens, let everyone who reaches the port read and change all data, not only"
+                    + " this machine. For a service mesh or a trial in a container.")
+    private boolean allowAnonymous;
+
     /** Replaces the options with the merged settings, which include them. */
     void read(Values values) {
         certificate = values.path(Key.HTTP_CERT).orElse(null);
         key = values.path(Key.HTTP_KEY).orElse(null);
         tokens = values.path(Key.HTTP_TOKENS).orElse(null);
         allowPlaintextTokens = values.flag(Key.HTTP_ALLOW_PLAINTEXT_TOKENS, false);
+        allowAnonymous = values.flag(Key.HTTP_ALLOW_ANONYMOUS, false);
+    }
+
+    boolean allowsAnonymous() {
+        return allowAnonymous;
     }
 
     boolean isHttps() {
@@ -56,26 +67,19 @@ final class ApiOptions {
         if (tokens == null && allowPlaintextTokens) {
             throw command.misused("--allow-plaintext-tokens needs --http-tokens. Without it, the API needs no token");
         }
+        if (tokens != null && allowAnonymous) {
+            throw command.misused("--allow-anonymous cannot be combined with --http-tokens. Remove one of the two");
+        }
         if (tokens != null && !isHttps() && !isLoopback(address) && !allowPlaintextTokens) {
             throw command.misused("Tokens would cross the network unencrypted, because --http is "
                     + address.getHostString() + ". Add --http-cert and --http-key, or --allow-plaintext-tokens if a"
                     + " proxy or a service mesh encrypts the traffic");
         }
         try {
-            return new ApiSecurity(certificate, key, tokens);
+            return allowAnonymous ? ApiSecurity.anonymous(certificate, key) : new ApiSecurity(certificate, key, tokens);
         } catch (IOException e) {
             throw command.misused("Cannot secure the HTTP API: " + e.getMessage());
         }
-    }
-
-    /** Returns the warning for an API that other machines can use without a token, or null. {@code exposure} says what they can do. */
-    @Nullable
-    String warning(InetSocketAddress address, String exposure) {
-        return tokens != null || isLoopback(address)
-                ? null
-                : "the HTTP API listens beyond loopback, at " + address.getHostString() + ", without authentication:"
-                        + " anyone who can reach it can " + exposure + ". Add --http-tokens"
-                        + (isHttps() ? "" : ", --http-cert and --http-key");
     }
 
     private static boolean isLoopback(InetSocketAddress address) {

@@ -1,5 +1,7 @@
 package io.zab.server.cli;
 
+import io.zab.PeerAddress;
+import io.zab.Peers;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -40,8 +42,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The {@code node} command: runs one node of the store until the process is stopped. */
@@ -62,8 +62,6 @@ import picocli.CommandLine;
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
 class NodeCommand extends ServingCommand {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
-
     @CommandLine.Mixin
     private final MembershipOptions membership = new MembershipOptions();
 
@@ -145,6 +143,12 @@ class NodeCommand extends ServingCommand {
                 values,
                 ZabNode.builder().payloadBytesAtLeast(KvCommand.PAYLOAD_BYTES_MAX),
                 new TransportSettings(network));
+        if (plaintextByDefault && !settings.isStandalone()) {
+            List<String> hosts = Peers.parse(values.text(Key.PEERS).orElseThrow()).stream()
+                    .map(PeerAddress::host)
+                    .toList();
+            LoopbackLinks.require(values, hosts, "set ZAB_TLS_ENABLED=false and add --env");
+        }
         InetSocketAddress address = httpAddress(values.text(Key.HTTP_ADDRESS).orElseThrow(), api);
         Coordination zab = Coordination.create(settings.recipes());
         AtomicInteger id = new AtomicInteger();
@@ -181,14 +185,6 @@ class NodeCommand extends ServingCommand {
                     },
                     meters::discoverNames,
                     routes);
-            String warning = api.warning(address, "read and change all data");
-            if (warning != null) {
-                LOG.warn("{}", advice.apply(warning));
-            }
-            if (plaintextByDefault && !settings.isStandalone()) {
-                LOG.warn("the links between nodes are neither encrypted nor authenticated, so any client that reaches a"
-                        + " peer port can act as a peer. Create a key with keygen, and give every node --shared-key");
-            }
             if (settings.isStandalone()) {
                 terminal.err()
                         .println("This node runs standalone: it has no peers, and only "

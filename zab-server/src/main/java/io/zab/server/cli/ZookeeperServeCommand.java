@@ -23,8 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The {@code zookeeper serve} command: runs one node in the place of a ZooKeeper server. */
@@ -39,7 +37,6 @@ import picocli.CommandLine;
             "  zookeeper serve conf/zoo.cfg --http 8081"
         })
 final class ZookeeperServeCommand extends ServingCommand {
-    private static final Logger LOG = LoggerFactory.getLogger(ZookeeperServeCommand.class);
     private static final Map<Key, String> ZOO_CFG_NAMES = Map.of(
             Key.ID,
             "myid",
@@ -115,6 +112,7 @@ final class ZookeeperServeCommand extends ServingCommand {
     @Override
     int serve() throws Exception {
         Values values = readSettings(Launcher.ZOOKEEPER, ZOO_CFG_NAMES);
+        boolean choseTls = values.has(Key.TLS_ENABLED);
         SettingSources.defaultToPlaintext(values);
         api.read(values);
         for (Key key : List.of(Key.HTTP_CERT, Key.HTTP_KEY, Key.HTTP_TOKENS, Key.HTTP_ALLOW_PLAINTEXT_TOKENS)) {
@@ -124,6 +122,11 @@ final class ZookeeperServeCommand extends ServingCommand {
         }
         tree = values.path(Key.ZK_IMPORT_FILE).orElse(null);
         ZooConfig config = ZooConfig.read(nonEmpty("ZOO_CFG", file), System.getProperties());
+        if (api.allowsAnonymous()
+                && !values.has(Key.HTTP_ADDRESS)
+                && config.monitorPorts().admin() == null) {
+            throw misused(Key.HTTP_ALLOW_ANONYMOUS + " needs " + Key.HTTP_ADDRESS + " or admin.serverPort. Remove it");
+        }
         MyidTag.install(config);
         ZkServerBuilder server = config.server().failOverWithinSessions(!values.has(Key.FOLLOWER_TIMEOUT));
         ZookeeperNode.fitTree(
@@ -137,6 +140,9 @@ final class ZookeeperServeCommand extends ServingCommand {
         NettyTransport.Builder network = config.transport();
         if (!values.flag(Key.TLS_ENABLED, true)) {
             config.withQuorumTls(network);
+            if (!choseTls && config.isPlaintextByDefault()) {
+                LoopbackLinks.require(values, config.peerHosts(), "add sslQuorum=false to zoo.cfg");
+            }
         }
         values.requireValid();
         ZkServer built = (tree == null ? server : server.importTree(tree)).build();
@@ -161,7 +167,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             if (address != null) {
                 events.listening(cluster, serveHttp(runtime, started, address), api.isHttps());
             }
-            config.monitorPorts().open(built, runtime);
+            config.monitorPorts().open(built, runtime, api.allowsAnonymous());
             if (tree != null) {
                 reportImport(started, events, tree);
             }
@@ -170,10 +176,6 @@ final class ZookeeperServeCommand extends ServingCommand {
     }
 
     private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started, InetSocketAddress address) {
-        String warning = api.warning(address, "see the clients' addresses and sessions");
-        if (warning != null) {
-            LOG.warn("{}", advice.apply(warning));
-        }
         return runtime.serve(
                 new NodePage(started.node(), started.server()),
                 true,

@@ -1,23 +1,12 @@
 package io.zab.server.http;
 
-import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restricts the routes that administer the cluster to the holders of a token with that right. On a node without
- * tokens, it restricts them to programs on the node's own machine.
- *
- * <p>The client's address is not enough, because a browser on that machine sends requests for any site. The
- * {@code Host} check stops a site whose name resolves to 127.0.0.1, and the origin checks stop all others.
+ * tokens, it restricts them to programs on the node's own machine, even if it serves its data to others.
  */
 final class AdminGuard {
-    /** Any port is accepted, so that an SSH tunnel works. */
-    private static final Pattern LOOPBACK_HOST =
-            Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|\\[(::|(0:){7})1])(:[0-9]{1,5})?");
-
-    private static final List<String> PROXY_HEADERS = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
-
     private AdminGuard() {}
 
     /** Returns the 403 response for a request that may not administer the cluster, or null if it may. */
@@ -26,7 +15,7 @@ final class AdminGuard {
             // A browser never adds a bearer token by itself, so another site cannot have sent this request.
             return null;
         }
-        if (!request.isFromLoopback() || PROXY_HEADERS.stream().anyMatch(name -> request.header(name) != null)) {
+        if (!LocalGate.isDirect(request)) {
             return Response.error(
                     403,
                     "This route accepts only direct connections from a loopback address. Run the command on the node's"
@@ -34,7 +23,7 @@ final class AdminGuard {
                             + " be a loopback address or 0.0.0.0. To administer it from other machines, start it with --http-tokens");
         }
         String host = request.header("Host");
-        if (host == null || !LOOPBACK_HOST.matcher(host).matches()) {
+        if (host == null || !LocalGate.isLocal(host)) {
             return Response.error(403, "The Host header of this route must be localhost, 127.0.0.1 or [::1]");
         }
         return isCrossOrigin(request, (request.isSecure() ? "https://" : "http://") + host)

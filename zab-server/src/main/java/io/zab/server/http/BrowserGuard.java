@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A site can make its own name resolve to the node (DNS rebinding), and then has the same origin. It cannot do that
  * with an IP address, {@code localhost} or HTTPS, so a browser must use one of those. Every write by a browser has an
- * {@code Origin}. A read over plain HTTP has only headers that some browsers let a script change, so only tokens keep
- * data secret.
+ * {@code Origin}. A read over plain HTTP has only headers that some browsers let a script change, so only tokens and
+ * {@link LocalGate} keep data secret.
  */
 final class BrowserGuard {
     private static final Pattern FIXED_ORIGIN = Pattern.compile(
@@ -20,10 +20,7 @@ final class BrowserGuard {
 
     /** Returns the 403 response for a request that another site may have sent, or null. */
     static @Nullable Response check(Request request, Need need) {
-        boolean monitors = need == Need.NOTHING
-                || need == Need.READ_OR_ADMIN
-                || (need == Need.READ && request.path().startsWith("/live/"));
-        if (monitors || request.token() != null) {
+        if (need == Need.NOTHING || LocalGate.MONITORING.contains(request.path()) || request.token() != null) {
             return null;
         }
         String own = (request.isSecure() ? "https://" : "http://") + request.header("Host");
@@ -37,7 +34,9 @@ final class BrowserGuard {
             return Response.refused(request, 403, "This route does not accept requests from other web sites");
         }
         String page = origin == null && site == null && isBrowser(request) ? own : origin;
-        return page == null || FIXED_ORIGIN.matcher(page).matches()
+        return page == null
+                        || request.path().startsWith("/live/")
+                        || FIXED_ORIGIN.matcher(page).matches()
                 ? null
                 : Response.refused(
                         request,

@@ -54,7 +54,12 @@ final class QuorumSecurity {
         login = !saslKeys.isEmpty() && !ensemble.standalone();
     }
 
-    private List<PeerAddress> servers() {
+    /** Returns whether the configuration asks for plaintext or for TLS. {@link #check} enforces the latter. */
+    boolean isChosen() {
+        return settings.get("sslQuorum") != null || login || usesStores;
+    }
+
+    List<PeerAddress> servers() {
         return settings.matching(Ensemble.SERVER).stream()
                 .map(line -> ServerLine.parse(line).address())
                 .toList();

@@ -1,5 +1,6 @@
 package io.zab.server.zookeeper;
 
+import io.zab.PeerAddress;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,6 +221,19 @@ public final class ZooConfig {
     public NettyTransport.Builder withQuorumTls(NettyTransport.Builder transport) {
         links.applyTo(transport);
         return transport;
+    }
+
+    /** Returns whether the node has peers, and no key of zoo.cfg decides about TLS. Call {@link #withQuorumTls} first. */
+    public boolean isPlaintextByDefault() {
+        return !ensemble.standalone() && !links.isChosen();
+    }
+
+    /** Returns the host at which this node listens for peers, and those of all servers. */
+    public List<String> peerHosts() {
+        return Stream.concat(
+                        Stream.ofNullable(ensemble.bindHost()),
+                        links.servers().stream().map(PeerAddress::host))
+                .toList();
     }
 
     /** Returns the node's data directory. */

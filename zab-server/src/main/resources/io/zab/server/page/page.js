@@ -56,11 +56,11 @@ function showUnreachable() {
   });
 }
 
-function showRefused(status) {
+function showRefused(status, error) {
   main.hidden = true;
   showConsole(false);
-  showSummary({tone: 'WARNING', title: 'Token needed', detail: refusal(status)});
-  showSignIn(true);
+  showSummary({tone: 'WARNING', title: error ? 'Access denied' : 'Token needed', detail: error ?? refusal(status)});
+  showSignIn(!error);
 }
 
 /** Sends an action. Resolves when the page shows its result. */
@@ -84,10 +84,13 @@ async function act(node, action) {
   await new Promise(resolve => answered.push(resolve));
 }
 
-/** Returns the status, which is 0 without a response, and the body of a successful one. */
+/** Returns the status, which is 0 without a response, the body of a successful one, and a refusal that no token cures. */
 async function load(path) {
   try {
     const response = await fetch(path, {headers: authorization(), signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
+    if (response.status === 403 && !response.headers.has('WWW-Authenticate')) {
+      return {status: 403, body: null, error: (await response.json()).error};
+    }
     return {status: response.status, body: response.ok ? await response.json() : null};
   } catch {
     return {status: 0, body: null};
@@ -99,9 +102,10 @@ async function poll() {
     if (last === null || !document.hidden) {
       // This poll may miss the result of an action that is answered while it is in flight.
       const covered = answered.length;
-      const [{status, body: state}, {body: members}] = await Promise.all([load('live/state'), load('live/members')]);
+      const [{status, body: state, error}, {body: members}] =
+        await Promise.all([load('live/state'), load('live/members')]);
       if (status === 401 || status === 403) {
-        showRefused(status);
+        showRefused(status, error);
       } else if (state === null || members === null) {
         showUnreachable();
       } else {

@@ -2,9 +2,6 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.zab.server.json.JsonReader;
 import io.zab.server.program.ExitStatus;
 import io.zab.testkit.transport.FreePorts;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests {@code keygen} and the TLS options of {@code node}. */
 @Tag("integration")
@@ -69,33 +65,6 @@ class TlsCommandsTest {
 
         assertThat(node.status()).isNotZero();
         assertThat(node.err()).contains(file).doesNotContain("Internal error");
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "start --id 1 --peers 1=127.0.0.1:7401 | 1",
-                "node --id 1 --cluster 1=127.0.0.1:7401 | 1",
-                "start --id 1 --peers 1=127.0.0.1:7401 --shared-key cluster.key | 0",
-                "start --standalone | 0"
-            })
-    void nodeWarnsIfItsLinksArePlaintextByDefault(String command, int warnings) throws Exception {
-        Logger logger = (Logger) LoggerFactory.getLogger(NodeCommand.class);
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        lines.start();
-        logger.addAppender(lines);
-        try (LocalShell shell = new LocalShell(directory)) {
-            shell.run(0, "keygen --out cluster.key");
-            shell.start(command + " --data data --http 8081", "://");
-        } finally {
-            logger.detachAppender(lines);
-        }
-
-        assertThat(lines.list)
-                .map(ILoggingEvent::getFormattedMessage)
-                .hasSize(warnings)
-                .allSatisfy(line -> assertThat(line).contains("neither encrypted nor authenticated", "--shared-key"));
     }
 
     private CommandRun node(String... options) throws IOException {

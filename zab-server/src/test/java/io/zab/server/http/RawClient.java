@@ -36,7 +36,8 @@ public final class RawClient implements AutoCloseable {
 
     /** Sends the head of a request such as {@code "GET /status"}. */
     public RawClient head(String request, String... headers) throws IOException {
-        StringBuilder head = new StringBuilder(request + " HTTP/1.1\r\nHost: node\r\n");
+        boolean hasHost = Arrays.stream(headers).anyMatch(header -> header.startsWith("Host:"));
+        StringBuilder head = new StringBuilder(request + " HTTP/1.1\r\n" + (hasHost ? "" : "Host: localhost\r\n"));
         for (String header : headers) {
             head.append(header).append("\r\n");
         }

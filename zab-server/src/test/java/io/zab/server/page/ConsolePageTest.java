@@ -46,6 +46,24 @@ class ConsolePageTest {
     private Coordination zab;
 
     @Test
+    void pageUnderAHostNameSaysWhyANodeWithoutTokensRefusesIt() throws Exception {
+        try (Browser started = new Browser();
+                ServedCluster cluster = new ServedCluster(1);
+                ApiSecurity security = new ApiSecurity(null, null, null);
+                NodePage page = new NodePage(
+                        cluster.nodes().node(1), cluster.nodes().get(1).zab());
+                HttpServer server = HttpServer.at(new InetSocketAddress("127.0.0.1", 0))) {
+            server.serve(page.routes().or(cluster.recipes(1)), security);
+
+            // The browser resolves this name to the loopback address by itself.
+            started.open(URI.create("http://site.localhost:" + server.address().getPort() + "/"));
+
+            started.awaitText("#summary", "Access denied", "--allow-anonymous");
+            assertThat(started.texts("#sign-in")).isEmpty();
+        }
+    }
+
+    @Test
     void operatorControlsJobsDeadLettersLocksAndSettings(@TempDir Path directory) throws Exception {
         Path tokens = Files.writeString(directory.resolve("tokens"), TOKEN + " read,write,admin\n" + TOKEN + "r read");
         try (Browser started = new Browser();

@@ -1,7 +1,9 @@
 package io.zab.server.zookeeper.monitor;
 
 import io.zab.micrometer.ZkMetrics;
+import io.zab.server.http.Gate;
 import io.zab.server.http.HttpServer;
+import io.zab.server.http.LocalGate;
 import io.zab.server.http.Need;
 import io.zab.server.http.Response;
 import io.zab.server.http.Route;
@@ -29,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The read-only HTTP ports that a zoo.cfg asks for. As in ZooKeeper, they need no login.
+ * The read-only HTTP ports that a zoo.cfg asks for. As in ZooKeeper, they need no login, but the commands that list
+ * paths of the tree answer only this machine.
  *
  * @param commandPath the path of the commands, without a final slash
  * @param jvmInfo whether the metrics include the JVM's
@@ -42,12 +45,21 @@ public record MonitorPorts(
     private static final Logger LOG = LoggerFactory.getLogger(MonitorPorts.class);
     private static final Set<String> LISTS =
             Set.of("connections", "cons", "stats", "stat", "dump", "watches", "wchc", "watches_by_path", "wchp");
+    private static final Set<String> PATH_LISTS = Set.of("dump", "watches", "wchc", "watches_by_path", "wchp");
 
     /** Opens the ports until the runtime closes, and returns their addresses. One that is in use is logged and skipped. */
     public List<InetSocketAddress> open(ZkServer server, NodeRuntime runtime) {
+        return open(server, runtime, false);
+    }
+
+    /** Like {@link #open(ZkServer, NodeRuntime)}. With {@code anonymous}, other machines may list paths too. */
+    public List<InetSocketAddress> open(ZkServer server, NodeRuntime runtime, boolean anonymous) {
         List<InetSocketAddress> opened = new ArrayList<>();
         if (admin != null) {
-            serve("admin.serverPort", admin, commandRoutes(server, runtime), runtime)
+            Gate gate = new LocalGate(
+                    path -> anonymous || !PATH_LISTS.contains(commandName(path)),
+                    "To serve others, start the server with --allow-anonymous or ZAB_HTTP_ALLOW_ANONYMOUS=true");
+            serve("admin.serverPort", admin, commandRoutes(server, runtime), gate, runtime)
                     .ifPresent(opened::add);
         }
         if (metrics != null) {
@@ -59,7 +71,8 @@ public record MonitorPorts(
                     (request, threads) -> answer(
                             () -> PrometheusText.of(server.report("monitor").orElseThrow(), jvmInfo, meters.get()),
                             threads));
-            serve("metricsProvider.httpPort", metrics, List.of(scrape), runtime).ifPresent(opened::add);
+            serve("metricsProvider.httpPort", metrics, List.of(scrape), Gate.OPEN, runtime)
+                    .ifPresent(opened::add);
         }
         return opened;
     }
@@ -75,10 +88,16 @@ public record MonitorPorts(
         runtime.closeLast("the admin commands", Duration.ofMillis(10), lists::shutdownNow);
         return Stream.of(commandPath, commandPath + "/{name}")
                 .map(path -> new Route("GET", path, Need.READ, (request, threads) -> {
-                    String name = request.path().substring(commandPath.length()).replace("/", "");
+                    String name = commandName(request.path());
                     return answer(() -> command(server, name), LISTS.contains(name) ? lists : threads);
                 }))
                 .toList();
+    }
+
+    private String commandName(String path) {
+        return path.startsWith(commandPath)
+                ? path.substring(commandPath.length()).replace("/", "")
+                : "";
     }
 
     private static CompletableFuture<Response> answer(Supplier<Response> response, Executor threads) {
@@ -127,19 +146,17 @@ public record MonitorPorts(
     }
 
     private static Optional<InetSocketAddress> serve(
-            String key, InetSocketAddress at, List<Route> routes, NodeRuntime runtime) {
+            String key, InetSocketAddress at, List<Route> routes, Gate gate, NodeRuntime runtime) {
         try {
             HttpServer http = HttpServer.at(new InetSocketAddress(at.getHostString(), at.getPort()));
             runtime.closeLast(key, Duration.ofMillis(400), http::close);
             RouteTable known = () -> routes;
+            String unknown = "; " + key + " serves only " + routes.get(0).path()
+                    + ". For zab's commands, start the server with --http or ZAB_HTTP_ADDRESS, and use that port";
             http.serve(
-                    known.or(
-                            (request, threads) -> CompletableFuture.completedFuture(
-                                    Response.error(
-                                            404,
-                                            "Unknown path " + request.path() + "; " + key + " serves only "
-                                                    + routes.get(0).path()
-                                                    + ". For zab's commands, start the server with --http or ZAB_HTTP_ADDRESS, and use that port"))));
+                    known.or((request, threads) -> CompletableFuture.completedFuture(
+                            Response.error(404, "Unknown path " + request.path() + unknown))),
+                    gate);
             LOG.info(
                     "serving {} at {} without a login, as {} asks",
                     routes.get(0).path(),
