@@ -252,10 +252,9 @@ public final class Backups {
      * Creates the first data directory of a new cluster from a backup. <b>Everything after the backup is lost, including
      * acknowledged writes.</b> Stop every node of the old cluster first.
      *
-     * <p>Restore on one node only, which is then the only voter. Start it with
-     * {@link ZabNodeBuilder#dynamicMembership()} and the old cluster's state machines. Start
-     * the other nodes with empty directories, and {@linkplain ClusterAdmin#change add them}. Nodes that have a directory
-     * of the old cluster are refused.
+     * <p>Restore on one node only, which is then the only voter. Start it with the old cluster's state machines,
+     * and without {@link ZabNodeBuilder#fixedVoters()}. Start the other nodes with empty directories, and
+     * {@linkplain ClusterAdmin#change add them}. Nodes that have a directory of the old cluster are refused.
      *
      * <p>All epochs of the new cluster exceed the returned epoch. That is the higher of {@code epochAbove} and the number
      * of 10-second intervals since 2025-01-01 UTC. If the clock decides, this method waits up to 10 seconds for the next

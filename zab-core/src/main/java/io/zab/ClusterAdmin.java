@@ -65,7 +65,7 @@ public interface ClusterAdmin {
     /**
      * Adds, removes or replaces voters. Call it on any node, which passes the request to the leader.
      *
-     * <p>Every voter must run with {@link ZabNodeBuilder#dynamicMembership()}. Start each new node first, with an empty
+     * <p>No voter may run with {@link ZabNodeBuilder#fixedVoters()}. Start each new node first, with an empty
      * data directory and with the current and the new voters in its {@code peers(...)}. It catches up as an observer,
      * and the request waits for that. A removed voter is an observer until it is stopped, which is safe once the future
      * has completed. A leader that removes itself completes the future and then transfers its leadership.

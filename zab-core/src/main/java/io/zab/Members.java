@@ -51,7 +51,7 @@ public final class Members {
 
     /**
      * Returns the lowest feature level of this node and its connected voters. Observers and voter changes need level 2,
-     * which {@link ZabNodeBuilder#dynamicMembership()} selects.
+     * which is the default. A node with {@link ZabNodeBuilder#fixedVoters()} has level 1.
      */
     public int level() {
         return level;

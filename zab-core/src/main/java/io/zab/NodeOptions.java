@@ -44,7 +44,7 @@ final class NodeOptions {
     List<PeerAddress> peerAddresses;
 
     boolean dynamicMembership;
-    boolean preferDynamicMembership;
+    boolean fixedVoters;
     boolean followPeers;
     boolean observer;
     boolean joinOnly;
@@ -140,7 +140,7 @@ final class NodeOptions {
                 outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
         long budget = memoryBudget == null ? Runtime.getRuntime().maxMemory() / 2 : memoryBudget;
         MemoryBudget.Outstanding fixed = memoryBudget == null ? null : explicit;
-        boolean preferred = preferDynamicMembership
+        boolean preferred = !fixedVoters
                 && transport != null
                 && transport.levelMax() > 1
                 && (memoryBudget == null

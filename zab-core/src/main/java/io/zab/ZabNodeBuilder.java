@@ -18,15 +18,13 @@ import org.slf4j.LoggerFactory;
  * ZabNode node = ZabNode.builder()
  *         .id(1)
  *         .peers("1=a:7400,2=b:7400,3=c:7400")
- *         .preferDynamicMembership()
  *         .dataDir(directory)
  *         .transport(transport)
  *         .mount(mount)
  *         .start();
  * }</pre>
  *
- * <p>The {@link Mount} holds your state machine. Without {@link #preferDynamicMembership()} the voters are fixed, so the cluster
- * can neither be resized nor be restored from a backup.
+ * <p>The {@link Mount} holds your state machine.
  *
  * <p>Setters throw {@link NullPointerException} for a null argument. {@link #start()} validates everything else and
  * reports all errors together, before it uses the disk or network. Settings that conflict with the cluster's stored
@@ -62,9 +60,8 @@ public final class ZabNodeBuilder {
     /**
      * Sets the voters of the cluster, including this node unless it is an {@link #observer()}. Required.
      *
-     * <p>A new cluster needs the same ids on every node. Only {@linkplain #preferDynamicMembership() dynamic membership} lets them
-     * change or differ later. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them logs a warning
-     * when it starts.
+     * <p>A new cluster needs the same ids on every node. With {@link #fixedVoters()} they never change. Hosts and
+     * ports may change. A cluster of two nodes tolerates no failure, so each of them logs a warning.
      *
      * <p>Commas, semicolons, spaces or line breaks separate the entries, and {@code id@host:port} is also accepted.
      * Quotes, brackets around the list, a trailing separator and invisible characters such as a byte order mark are
@@ -91,12 +88,9 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Enables {@linkplain #observer() observers} and {@linkplain ClusterAdmin#change voter changes}, which is feature
-     * level 2. Every voter needs this setting before either can be used. To add it to a running cluster, restart one
-     * node at a time with {@code peers(...)} unchanged.
-     *
-     * <p>The log then decides which nodes vote. {@code peers(...)} names the voters only for the bootstrap of a new
-     * cluster. After that it is this node's address book, and a list that differs from the voters causes a warning.
+     * Requires dynamic membership, which allows {@linkplain #observer() observers} and {@linkplain ClusterAdmin#change
+     * voter changes}. Unlike {@linkplain #preferDynamicMembership() by default}, the start fails if the node cannot
+     * support it, and a list that omits a voter causes only a warning.
      *
      * @return this builder
      */
@@ -106,16 +100,31 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Enables {@link #dynamicMembership()} unless the {@linkplain Transport#levelMax() transport} lacks it or the
-     * {@link #memoryBudget} is too small for three voters. {@code Zab}, Spring Boot and the server do this by default.
+     * Selects the default: dynamic membership, unless the {@linkplain Transport#levelMax() transport} lacks it or the
+     * {@link #memoryBudget} is too small for three voters. It undoes an earlier {@link #fixedVoters()}.
      *
-     * <p>If {@code peers(...)} is edited so that it omits a voter, the node fails its {@linkplain NodeHealth#ready()
-     * readiness check} until the voters change. A call of {@code dynamicMembership()} turns that into a warning.
+     * <p>The log then decides which nodes vote. {@code peers(...)} names the voters only for the bootstrap of a new
+     * cluster, and is this node's address book after that. If it is edited so that it omits a voter, the node fails its
+     * {@linkplain NodeHealth#ready() readiness check} until the voters change.
      *
      * @return this builder
      */
     public ZabNodeBuilder preferDynamicMembership() {
-        options.preferDynamicMembership = true;
+        options.fixedVoters = false;
+        return this;
+    }
+
+    /**
+     * Fixes the voters at the cluster's first start. The cluster then admits no observers, and can neither be resized
+     * nor be restored onto several nodes. A node refuses to start if {@code peers(...)} lists other ids than the voters.
+     * To add or remove this call in a running cluster, restart one node at a time with exactly the voters in its list.
+     *
+     * <p>{@link #dynamicMembership()}, {@link #followPeers()} and {@link #observer()} take precedence.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder fixedVoters() {
+        options.fixedVoters = true;
         return this;
     }
 
@@ -178,8 +187,8 @@ public final class ZabNodeBuilder {
 
     /**
      * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
-     * The voters must run with {@link #preferDynamicMembership()} or {@link #dynamicMembership()}. The leader admits as
-     * many observers as fit into its {@link #memoryBudget}, and at most 128.
+     * A cluster with {@link #fixedVoters()} admits none. Otherwise the leader admits as many observers as fit into its
+     * {@link #memoryBudget}, and at most 128.
      *
      * <p>An observer needs a place for its files. Set {@link #scratchDir} to keep nothing between starts, or
      * {@link #dataDir} so that a restart copies only what the observer has missed.
@@ -222,7 +231,7 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Sets how long an empty node with {@link #dynamicMembership()} waits for the members of an existing cluster to
+     * Sets how long an empty node without {@link #fixedVoters()} waits for the members of an existing cluster to
      * connect, before it takes part in creating a new one. A cluster's only voter waits as long for the other listed
      * peers. Joining an existing cluster never waits.
      *
@@ -402,7 +411,7 @@ public final class ZabNodeBuilder {
      * grows them beyond their full size. The budget does not cover state machines, their results or their snapshots.
      * Nodes of one cluster may have different budgets.
      *
-     * <p>With {@link #dynamicMembership()}, the node sizes its buffers for nine voters in a third of the budget. As the
+     * <p>Without {@link #fixedVoters()}, the node sizes its buffers for nine voters in a third of the budget. As the
      * leader, it admits only as many observers and new voters as fit into the whole budget.
      *
      * @param bytes the budget. Its minimum depends on {@link #payloadBytesMax} and the number of peers, and

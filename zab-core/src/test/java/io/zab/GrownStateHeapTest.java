@@ -76,7 +76,6 @@ class GrownStateHeapTest {
                 .id(1)
                 .peers("1=localhost:1")
                 .transport(new InMemoryNetwork().transport(1))
-                .preferDynamicMembership()
                 .proposeTimeout(DEADLINE)
                 .dataDir(folder.resolve("data"))
                 .mount(mount)

@@ -16,7 +16,7 @@ class PreferredMembershipTest {
         options.storage = Storage.inMemory();
         options.transport = new InMemoryNetwork().transport(1);
         options.memoryBudget = budgetMib << 20;
-        options.preferDynamicMembership = preferred;
+        options.fixedVoters = !preferred;
         options.stateMachine = new StateMachine() {
             @Override
             public byte[] apply(Transaction transaction) {

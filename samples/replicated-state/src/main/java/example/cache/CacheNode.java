@@ -21,7 +21,6 @@ public final class CacheNode {
                 ZabNode node = ZabNode.builder()
                         .id(Integer.parseInt(args[0]))
                         .peers(args[1]) // "1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400"
-                        .preferDynamicMembership()
                         .dataDir(Path.of("data", args[0]))
                         .transport(transport)
                         .mount(cache)

@@ -47,7 +47,7 @@ class LevelDowngradeTest {
 
     private void restart(int id, boolean dynamic) {
         cluster.close(id);
-        cluster.start(id, builder -> (dynamic ? builder.dynamicMembership() : builder).peers(NEW));
+        cluster.start(id, builder -> (dynamic ? builder : builder.fixedVoters()).peers(NEW));
         cluster.awaitReady(id);
     }
 
@@ -64,7 +64,7 @@ class LevelDowngradeTest {
             cluster.start(2, builder -> builder.peers(NEW).storage(empty).dynamicMembership());
             cluster.awaitReady(2);
             cluster.close(2);
-            cluster.start(2, builder -> builder.peers(NEW).storage(empty));
+            cluster.start(2, builder -> builder.peers(NEW).storage(empty).fixedVoters());
 
             cluster.node(2).propose(Journal.bytes("at level 1"), LONG).join();
 
@@ -82,7 +82,8 @@ class LevelDowngradeTest {
             replaceFirstVoter(100_000);
             cluster.close(2);
 
-            assertThatThrownBy(() -> cluster.start(2, builder -> builder.peers(OLD)))
+            assertThatThrownBy(() ->
+                            cluster.start(2, builder -> builder.peers(OLD).fixedVoters()))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("[2, 3, 4]");
 

@@ -74,7 +74,8 @@ public final class Standalone {
         // The in-memory network ignores the address, and the data directory does not store it.
         builder.id(ID).peers(ID + "=standalone:1").transport(new InMemoryNetwork().transport(ID));
         try {
-            return builder.start();
+            // With fixed voters, the directory of a larger cluster is refused before anything is written to it.
+            return builder.fixedVoters().start();
         } catch (VoterMismatchException e) {
             // The node's own advice is about a peer list, which the caller does not have.
             throw new StartException(otherVoters(e.voters()), e);

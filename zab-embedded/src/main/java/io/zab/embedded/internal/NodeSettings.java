@@ -195,8 +195,8 @@ public final class NodeSettings {
         }
         if (values.flag(Key.DYNAMIC_MEMBERSHIP, false)) {
             builder.dynamicMembership();
-        } else if (!values.has(Key.DYNAMIC_MEMBERSHIP)) {
-            builder.preferDynamicMembership();
+        } else if (values.has(Key.DYNAMIC_MEMBERSHIP)) {
+            builder.fixedVoters();
         }
         boolean joinOnly = values.flag(Key.JOIN_ONLY, false);
         boolean wrapped = values.checkWrappedPeers(!observer && !joinOnly && !values.has(Key.CLUSTER_ID) && !hasData());

@@ -13,7 +13,6 @@ final class CounterNode {
                 .cluster("counters")
                 .id(id)
                 .peers(peers) // "1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400"
-                .preferDynamicMembership()
                 .dataDir(directory)
                 .transport(transport) // a NettyTransport
                 .stateMachine(new Counter())

@@ -33,7 +33,6 @@ public final class ThreeNodes {
                 nodes.add(ZabNode.builder()
                         .id(id)
                         .peers("1=localhost:7401,2=localhost:7402,3=localhost:7403")
-                        .preferDynamicMembership() // lets you add voters and restore a backup
                         .storage(Storage.inMemory()) // a service uses dataDir(...)
                         .transport(network.transport(id)) // a service uses a NettyTransport
                         .mount(sum)

@@ -10,7 +10,6 @@ import java.util.concurrent.*;
 class SeatsNode {
     public static void main(String[] args) throws Exception {
         var builder = ZabNode.builder().id(Integer.parseInt(args[0])).peers(args[1]);
-        builder.preferDynamicMembership(); // lets you add voters and restore a backup
         var seats = Seats.addTo(builder.dataDir(Path.of("data", args[0])));
         try (var transport = NettyTransport.plaintext();
                 var node = builder.transport(transport).start()) {

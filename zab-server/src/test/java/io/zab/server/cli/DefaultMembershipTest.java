@@ -118,7 +118,6 @@ class DefaultMembershipTest {
                 .storage(Storage.inMemory())
                 .stateMachine(new KvStore())
                 .transport(levelOne)
-                .preferDynamicMembership()
                 .start()) {
             assertThat(node.admin().members().level()).isEqualTo(1);
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nodes have the ids 1 to {@code size}. Each start of a node is a new <em>incarnation</em>: the setup function runs
  * again, and the node recovers its state from the storage of the previous one.
  *
- * <p>If the setup function calls {@link ZabNodeBuilder#dynamicMembership()}, a test can {@linkplain #addObserver add
+ * <p>Unless the setup function calls {@link ZabNodeBuilder#fixedVoters()}, a test can {@linkplain #addObserver add
  * observers} and {@linkplain #changeVoters change the voters}. Each added node gets the next id.
  *
  * <p>The defaults suit a busy build machine: a heartbeat of 100 ms, a follower timeout of 2 s, a leader timeout of 1.8

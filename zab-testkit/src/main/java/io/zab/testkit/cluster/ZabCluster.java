@@ -38,7 +38,7 @@ public @interface ZabCluster {
     /** The number of observers. Their ids follow those of the voters. Any number above 0 implies {@link #dynamic}. */
     int observers() default 0;
 
-    /** Whether the nodes run with {@link io.zab.ZabNodeBuilder#dynamicMembership()}, so that a test can add nodes. */
+    /** Whether the nodes run with {@link io.zab.ZabNodeBuilder#dynamicMembership()} instead of the default. */
     boolean dynamic() default false;
 
     /**

@@ -110,7 +110,7 @@ class ObserverClusterTest {
     void observerIsRefusedUntilTheLastVoterRunsAtLevelTwo() {
         AtomicBoolean upgraded = new AtomicBoolean();
         try (TestCluster<Sum> cluster = TestCluster.start(
-                3, (id, builder) -> Sum.addTo(id == 3 && !upgraded.get() ? builder : builder.dynamicMembership()))) {
+                3, (id, builder) -> Sum.addTo(id == 3 && !upgraded.get() ? builder.fixedVoters() : builder))) {
             int observer = cluster.addObserver();
             cluster.await(() -> lacksBecause(cluster.node(observer), "peer 3 runs at feature level 1"));
             assertThat(cluster.node(observer).status().ready()).isFalse();

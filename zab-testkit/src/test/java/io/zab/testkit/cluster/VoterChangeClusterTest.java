@@ -194,7 +194,7 @@ class VoterChangeClusterTest {
     void refusesChangesUntilTheLastVoterRunsAtLevelTwo() {
         AtomicInteger upgraded = new AtomicInteger();
         try (TestCluster<Sum> cluster = TestCluster.start(
-                3, (id, builder) -> Sum.addTo(id <= upgraded.get() ? builder.dynamicMembership() : builder))) {
+                3, (id, builder) -> Sum.addTo(id <= upgraded.get() ? builder : builder.fixedVoters()))) {
             for (int id = 1; id <= 3; id++) {
                 cluster.awaitConverged();
                 ZabNode first = cluster.node(1);
