@@ -234,9 +234,7 @@ public final class Peer {
      */
     public boolean wantsCommittedBatches() {
         // Only a stateless observer stops if it is orphaned, and it never fsyncs.
-        return context.driver.sparesObserverTraffic()
-                && !context.settings.listens()
-                && (context.driver.database() == null || context.driver.stopsIfOrphaned());
+        return !context.settings.listens() && (context.driver.database() == null || context.driver.stopsIfOrphaned());
     }
 
     private void checkForRollback(PeerId peer, Opening theirs) {
@@ -608,11 +606,6 @@ public final class Peer {
     /** Returns the connected peers whose state machines are stalled, restoring or out of service. */
     public List<PeerId> blockedPeers() {
         return Replicas.blocked(context);
-    }
-
-    /** Makes a link count as cut after this time instead of the follower timeout, but still only after a period (rule L13). */
-    public void countCutsAfter(long nanos) {
-        context.linkQuality.countCutsAfter(nanos);
     }
 
     /** Returns the voters to which this peer's link is poor (rule L13). */

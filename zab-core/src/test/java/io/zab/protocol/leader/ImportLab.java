@@ -54,7 +54,6 @@ final class ImportLab {
                 /* database= */ null,
                 /* stopsIfOrphaned= */ false,
                 /* transfersOnPoorLinks= */ false,
-                /* sparesObserverTraffic= */ true,
                 waitsForSlowNodes);
         var timings = new PeerSettings.Timings(
                 Duration.ofMillis(100),

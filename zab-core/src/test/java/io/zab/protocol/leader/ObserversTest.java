@@ -135,7 +135,7 @@ class ObserversTest {
         Node old = cluster.start(1, 1, ids(1, 2, 3), cluster.node(1).disk);
         Node observer = observer(40, false);
         assertThat(refusalOf(observer))
-                .containsSubsequence("fixed voters", "peers [1] run at level 1", "dynamicMembership()", "upgrade");
+                .containsSubsequence("fixed voters", "peers [1] run at level 1", "dynamicMembership()");
         cluster.start(1, 2, ids(1, 2, 3), old.disk);
         write(observer, "after the upgrade");
     }

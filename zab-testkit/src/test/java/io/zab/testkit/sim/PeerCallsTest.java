@@ -22,7 +22,6 @@ class PeerCallsTest {
     private static final Map<String, String> NOT_SIMULATED = Map.ofEntries(
             entry("linkUp", "Only JvmWarmup uses the short overload. Both drivers call the full one."),
             entry("foreignNode", "A run has only one cluster."),
-            entry("countCutsAfter", "Only a test cluster calls it, and it only changes when a transfer begins."),
             entry("claim", "Only a node of another cluster receives it."),
             entry("groupVacancies", "It lets proposals wait for a round, but each simulated input starts one."),
             entry("awaitsReadIndex", "It lets reads wait for a round, but each simulated input starts one."),

@@ -54,7 +54,7 @@ public final class HelloCodec {
     }
 
     /**
-     * Encodes a hello with its optional fields, which nodes of 0.2.0 and earlier ignore.
+     * Encodes a hello with the fields that only this transport has.
      *
      * @param address the sender's entry in its own list, or an empty string
      */
